@@ -4,9 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** Yes or no to every question of a run, and in the next run otherwise, until all was tried, however many are asked. */
+/**
+ * Enumerates every sequence of boolean choices that a run can make, depth first. Run the code with this supplier, call {@link #next},
+ * and start over until that returns false. The number of choices may depend on the earlier ones.
+ */
 public final class Choices implements BooleanSupplier {
+    /** The choices of the current run. A choice that is made for the first time is false. */
     private final List<Boolean> answers = new ArrayList<>();
+
+    /** The index of the next choice. */
     private int asked;
 
     @Override
@@ -17,13 +23,13 @@ public final class Choices implements BooleanSupplier {
         return answers.get(asked++);
     }
 
-    /** Prepares a run with the answers of the last one. */
+    /** Rewinds, so that the next run replays the same choices. */
     public Choices again() {
         asked = 0;
         return this;
     }
 
-    /** Prepares the next run: turns the last answer that was no; false when there is none. */
+    /** Backtracks to the next sequence by flipping the last false choice. Returns false once all sequences have been tried. */
     public boolean next() {
         asked = 0;
         int last = answers.lastIndexOf(false);

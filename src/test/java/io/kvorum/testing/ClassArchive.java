@@ -14,20 +14,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.jar.JarFile;
 
 /**
- * An archive of a jar's classes, which halves the start of each of the hundreds of nodes that the tests run. Test processes share
- * it, and it is kept until the jar or the JDK changes.
+ * Builds a class data sharing (CDS) archive for a jar, which halves the startup time of the hundreds of nodes that the tests run. Test
+ * processes share the archive, and it is reused until the jar or the JDK changes.
  */
 public final class ClassArchive {
     private static final long MINUTES = 3;
 
     private ClassArchive() {}
 
-    /** The flag of a JVM that runs {@link Java#kvorumJar()}. */
+    /** Returns the JVM flag that selects the archive for {@link Java#kvorumJar()}. */
     public static String flag() {
         return flag(Java.kvorumJar());
     }
 
-    /** The flag of a JVM that runs the jar of any build. */
+    /** Returns the JVM flag that selects the archive for the given jar, and builds the archive if it is missing. */
     public static synchronized String flag(Path jar) {
         if (!System.getProperty("java.vm.info", "").contains("sharing")) {
             // This JDK lacks the base archive that ours would extend.
@@ -37,7 +37,7 @@ public final class ClassArchive {
         Path directory = archives.resolve(jar.getFileName() + "-" + Runtime.version());
         try {
             Files.createDirectories(archives);
-            // A JVM ignores an archive unless the jar still has the same path and time.
+            // A JVM ignores an archive unless the jar still has the same path and modification time.
             Path archive = directory.resolve(Integer.toHexString(jar.hashCode()) + "-"
                     + Files.getLastModifiedTime(jar).toMillis() + ".jsa");
             try (FileChannel lockFile = FileChannel.open(
@@ -72,14 +72,17 @@ public final class ClassArchive {
         Process node = builder.start();
         if (!node.waitFor(MINUTES, TimeUnit.MINUTES) || node.exitValue() != 0) {
             node.destroyForcibly();
-            throw new AssertionError("No archive of classes was made, see " + log);
+            throw new AssertionError("Could not build the class archive, see " + log);
         }
-        // The JVM leaves it read-only, and Windows deletes no such file.
+        // The JVM leaves the archive read-only, and Windows cannot delete read-only files.
         archive.toFile().setWritable(true);
         return archive;
     }
 
-    /** A jar's own training also covers calls between nodes. Older jars lack it, and on JDKs with an AOT cache it runs too long. */
+    /**
+     * Prefers the jar's own training run, which also covers calls between nodes. Falls back to a plain server start for older jars,
+     * which have none, and for JDKs with an AOT cache, where it takes too long.
+     */
     private static List<String> training(Path jar, Path data) throws IOException {
         String main = NodeTraining.class.getName();
         try (JarFile classes = new JarFile(jar.toFile())) {

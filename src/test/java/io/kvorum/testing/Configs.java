@@ -6,14 +6,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Configurations of nodes for tests. */
+/** Builds node configurations for tests. */
 public final class Configs {
     private Configs() {}
 
     /**
-     * The defaults with these settings.
+     * Returns the default configuration with the given overrides.
      *
-     * @param settings each as {@code --set} takes it, for example {@code quorum.w=2}; of two values the later one counts
+     * @param settings overrides in the syntax of {@code --set}, such as {@code quorum.w=2}; the last value of a setting wins
      */
     public static KvorumConfig of(String... settings) {
         Map<String, String> flags = new TreeMap<>();

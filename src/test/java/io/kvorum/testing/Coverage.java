@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Counts what tests came to: faults, rare paths, kinds of outcome. A reader sees what was covered, and a test insists on
- * what must not be missed, for a check of something that never happened proves nothing. Callable from any thread.
+ * Counts the events that a test has exercised, such as faults, rare code paths and outcomes. A check proves nothing about a case that
+ * never occurred, so tests require the important events with {@link #requireAll}. Thread-safe.
  */
 public final class Coverage {
     private final SortedMap<String, Long> counts = new TreeMap<>();
@@ -22,7 +22,7 @@ public final class Coverage {
         counts.merge(what, times, Long::sum);
     }
 
-    /** Adds what another run came to. */
+    /** Adds the counts of another run. */
     public void addAll(Coverage other) {
         other.copy().forEach(this::add);
     }
@@ -31,14 +31,14 @@ public final class Coverage {
         return new TreeMap<>(counts);
     }
 
-    /** How often it happened. */
+    /** Returns how often the event occurred. */
     public synchronized long times(String what) {
         return counts.getOrDefault(what, 0L);
     }
 
-    /** Fails unless each of these happened. */
-    public void requireAll(String... what) {
-        assertThat(copy().keySet()).as("what happened").contains(what);
+    /** Asserts that each of the events was recorded. */
+    public void requireAll(String... events) {
+        assertThat(copy().keySet()).as("what happened").contains(events);
     }
 
     /** Prints all counts under a title. */
@@ -46,7 +46,7 @@ public final class Coverage {
         System.out.println(title + "\n" + this);
     }
 
-    /** All counts, one a line, sorted by name. */
+    /** Formats the counts one per line, sorted by event. */
     @Override
     public String toString() {
         return copy().entrySet().stream()
@@ -54,12 +54,12 @@ public final class Coverage {
                 .collect(Collectors.joining("\n"));
     }
 
-    /** How far a matrix goes: 1 unless {@code -Dkvorum.matrix.depth=<n>} says more, as the long proofs do. */
+    /** Returns how thorough the exhaustive tests are: 1, unless {@code -Dkvorum.matrix.depth} or the {@code proof} profile raises it. */
     public static int depth() {
         return Integer.getInteger("kvorum.matrix.depth", 1);
     }
 
-    /** One of two limits of a matrix: the first at depth 1, the other when it goes deeper. */
+    /** Picks a test budget: the first value at depth 1, and the second at any greater depth. */
     public static int deeper(int first, int other) {
         return depth() > 1 ? other : first;
     }

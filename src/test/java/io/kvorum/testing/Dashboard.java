@@ -11,10 +11,10 @@ import java.util.List;
 public final class Dashboard {
     private Dashboard() {}
 
-    /** An expression in PromQL, and the legend that names its series by labels in double braces. */
+    /** A PromQL expression and its legend format, which refers to labels in double braces. */
     public record Query(String expression, String legend) {}
 
-    /** The panels, without the rows that group them. */
+    /** Returns all panels except the rows that group them. */
     public static List<JsonNode> panels() throws IOException {
         List<JsonNode> panels = new ArrayList<>();
         read().findValues("panels").forEach(list -> list.forEach(panels::add));
@@ -22,7 +22,7 @@ public final class Dashboard {
         return panels;
     }
 
-    /** The queries of all panels, and those of the variables as the aggregations that they amount to. */
+    /** Returns the queries of all panels and variables. A variable's {@code label_values} is rewritten as a PromQL aggregation. */
     public static List<Query> queries() throws IOException {
         List<Query> queries = new ArrayList<>();
         for (JsonNode target : read().findParents("expr")) {

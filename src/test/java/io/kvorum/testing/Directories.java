@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** Directories that tests make outside a temporary one, because somebody may want to look into them afterwards. */
+/** Cleans up test directories that are not temporary, because they are kept for inspection after a run. */
 public final class Directories {
     private Directories() {}
 
-    /** Removes the directory with all that is in it, if it is there. */
+    /** Deletes the directory recursively, if it exists. */
     public static void remove(Path directory) {
         if (!Files.exists(directory)) {
             return;

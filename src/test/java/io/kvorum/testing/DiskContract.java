@@ -13,9 +13,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** What every {@link Disk} does. */
+/** The contract tests for {@link Disk}. They run against the real and the simulated disk, so that the two behave alike. */
 public abstract class DiskContract {
-    /** An empty disk. */
+    /** Returns an empty disk of the implementation under test. */
     protected abstract Disk disk() throws IOException;
 
     private static void write(Disk disk, String name, long offset, String text) throws IOException {

@@ -7,14 +7,16 @@ import java.io.ByteArrayOutputStream;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Reads server-sent events from a chunked answer. As in a browser, a carriage return ends a line too. */
+/** A blocking client for server-sent events. As in a browser, a carriage return also ends a line. */
 public final class EventSource implements AutoCloseable {
     private final RawHttp http;
     private final RawHttp.Answer head;
     private byte[] chunk = new byte[0];
+
+    /** The index of the next unread byte in {@link #chunk}. */
     private int at;
 
-    /** One event; its id is null when it has none. */
+    /** A server-sent event. The id is null if the event has none. */
     public record Event(String name, String id, JsonObject data) {}
 
     public EventSource(int port, String target, String... headers) {
@@ -23,11 +25,12 @@ public final class EventSource implements AutoCloseable {
         head = http.readHead();
     }
 
+    /** Returns the status and headers of the response. */
     public RawHttp.Answer head() {
         return head;
     }
 
-    /** Null at the orderly end of the stream. */
+    /** Blocks until the next event arrives. Returns null at the end of the stream, and throws if the stream is truncated. */
     public Event next() {
         Map<String, String> fields = new HashMap<>();
         for (String line = line(); line != null; line = line()) {
@@ -41,7 +44,7 @@ public final class EventSource implements AutoCloseable {
         return null;
     }
 
-    /** The next event of this name; null when the stream ends before it. */
+    /** Skips to the next event with the given name. Returns null if the stream ends first. */
     public Event next(String name) {
         Event event = next();
         while (event != null && !event.name().equals(name)) {

@@ -19,14 +19,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 
-/** Stands in for the watch protocol: its followers hear what the test says. Callable from any thread. */
+/** A fake of the coordinator's side of watches. Each open watch is a follower, which pulls the events that the test emits. Thread-safe. */
 public final class FakeFollowers {
     private final List<WatchRequest> requests = new ArrayList<>();
+
+    /** The open followers by id. Ids count up from 1. */
     private final Map<Long, Follower> open = new HashMap<>();
+
     private int pulls;
 
     private static final class Follower {
+        /** Batches that were emitted while no pull was pending. */
         private final Queue<WatchEvents> ready = new ArrayDeque<>();
+
+        /** The pull that waits for the next batch, or null if there is none. */
         private Promise<WatchEvents> waiting;
 
         void tell(WatchEvents events) {
@@ -44,7 +50,7 @@ public final class FakeFollowers {
         return new WatchEvent.Put(ListEntry.of(key, state, true), AnswerJson.etagOrNull(state));
     }
 
-    /** Answers {@link Follow}, {@link NextEvents}, {@link MarkNow} and {@link Unfollow}. */
+    /** Handles the bus messages {@link Follow}, {@link NextEvents}, {@link MarkNow} and {@link Unfollow}. */
     public synchronized Future<?> answer(Object question) {
         if (question instanceof Follow follow) {
             requests.add(follow.request());
@@ -72,12 +78,12 @@ public final class FakeFollowers {
         return Future.succeededFuture();
     }
 
-    /** Gives all present followers these events, as the answer to one pull. */
+    /** Sends the events to every open follower as one batch. */
     public void tell(WatchEvent... events) {
         tell(new WatchEvents(List.of(events), false));
     }
 
-    /** Ends all present streams with this event. */
+    /** Ends the stream of every open follower with the given event. */
     public void end(WatchEvent last) {
         tell(new WatchEvents(List.of(last), true));
     }
@@ -86,16 +92,17 @@ public final class FakeFollowers {
         List.copyOf(open.values()).forEach(follower -> follower.tell(events));
     }
 
-    /** What all followers so far have asked for. */
+    /** Returns all watch requests received so far. */
     public synchronized List<WatchRequest> requests() {
         return List.copyOf(requests);
     }
 
-    /** Followers that have not been given up. */
+    /** Returns the number of followers that have not unfollowed. */
     public synchronized int open() {
         return open.size();
     }
 
+    /** Returns the number of {@link NextEvents} messages received so far. */
     public synchronized int pulls() {
         return pulls;
     }

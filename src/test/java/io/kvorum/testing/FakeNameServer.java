@@ -14,12 +14,14 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
-/** A DNS server on loopback whose records live for ten minutes, as Docker's do, and a Vert.x that asks it. */
+/** A DNS server on loopback, with a Vert.x instance that resolves names through it. Records have a TTL of ten minutes, like Docker's. */
 public final class FakeNameServer implements AutoCloseable {
     private static final int HEADER_BYTES = 12;
     private static final int TYPE_A = 1;
 
+    /** The A records: IPv4 addresses by host name. */
     private final Map<String, String> records = new ConcurrentHashMap<>();
+
     private final Vertx own = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
     private final Vertx asking;
 
@@ -34,6 +36,7 @@ public final class FakeNameServer implements AutoCloseable {
                         .setSearchDomains(List.of())));
     }
 
+    /** Returns the Vert.x instance that uses this server. */
     public Vertx vertx() {
         return asking;
     }
@@ -42,7 +45,7 @@ public final class FakeNameServer implements AutoCloseable {
         records.put(name, address);
     }
 
-    /** See RFC 1035, section 4.1. */
+    /** Builds the response to a query, in the format of RFC 1035, section 4.1. */
     private Buffer answer(Buffer query) {
         List<String> labels = new ArrayList<>();
         int at = HEADER_BYTES;

@@ -23,38 +23,65 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * A disk in memory that fails as disks do. It keeps apart what programs see (the cache) from what survives a power loss,
- * for the bytes of each file and for the names in the directory. After a power loss, of everything that was not synced any
- * part may be there: writes survive in blocks of 512 bytes, independently and in any order, and so does the length that they
- * gave the file, which then ends in zeros; so do truncations, creations, renames and deletions.
+ * An in-memory {@link Disk} that injects faults: power losses, failed syncs, read errors and a full disk.
+ *
+ * <p>For both file contents and directory entries, it keeps the page cache, which programs see, apart from the durable state. Any
+ * subset of the unsynced changes may survive a power loss. Each 512-byte block of a write survives or is lost independently. So does
+ * the file's new length, which can leave a tail of zeros, and so does each truncation, creation, rename and deletion.
+ *
+ * <p>The disk numbers its <em>operations</em>, the calls that change or sync something, so that a test can inject a fault at each in
+ * turn.
  */
 public final class FaultyDisk implements Disk {
     private static final int BLOCK = 512;
 
+    /** The directory entries that are certain to survive a power loss. */
     private final SortedMap<String, Inode> durableNames = new TreeMap<>();
+
+    /** The directory entries that programs see. */
     private final SortedMap<String, Inode> names = new TreeMap<>();
+
+    /** The directory changes since the last directory sync, oldest first. */
     private final List<NameChange> unsyncedNames = new ArrayList<>();
+
     private final Set<OpenFile> open = new HashSet<>();
+
+    /** The limit on the total size of all files, in bytes. */
     private long capacity = Long.MAX_VALUE;
+
+    /** Whether {@link #usableBytes} ignores the capacity, as it does under a disk quota. */
     private boolean quota;
+
     private Predicate<String> failingSyncs = name -> false;
     private Predicate<String> failingReads = name -> false;
     private Predicate<String> refusedOpenings = name -> false;
     private Predicate<String> refusedDeletions = name -> false;
+
+    /** Decides for each unsynced change whether a failed sync persists it anyway. */
     private BooleanSupplier landing = () -> false;
+
+    /** The number of the operation at which the disk fills up, or -1 for never. */
     private int fullAt = -1;
+
+    /** The free space that remains at that operation. */
     private long roomWhenFull;
+
+    /** The number of operations so far, which is also the number of the next one. */
     private int operations;
+
     private String lastOperation = "nothing";
+
+    /** The number of the operation at which the power fails, or -1 for never. */
     private int powerLossAt = -1;
+
     private boolean off;
     private boolean overwritable;
-    /** Null where nothing can be overwritten. */
+    /** Runs asynchronous overwrites. It is null until they are enabled. */
     private Background overwriting;
 
     private BooleanSupplier refusing = () -> false;
 
-    /** The machine lost power: this and every later operation fails. */
+    /** Thrown by the operation at which the power fails, and by every later access. */
     public static final class PowerLoss extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -63,13 +90,14 @@ public final class FaultyDisk implements Disk {
         }
     }
 
+    /** A file's content on disk and in the page cache, and the changes since its last sync. */
     private static final class Inode {
         private Content durable = new Content();
         private final Content cached = new Content();
         private final List<Change> unsynced = new ArrayList<>();
     }
 
-    /** A growing array of bytes. */
+    /** A growable byte array. */
     private static final class Content {
         private byte[] bytes = new byte[0];
         private int length;
@@ -100,15 +128,17 @@ public final class FaultyDisk implements Disk {
         }
     }
 
+    /** An unsynced write or truncation. It applies only those of its parts that survive. */
     private interface Change {
         void applyTo(Content content, BooleanSupplier survives);
     }
 
+    /** An unsynced creation, rename or deletion, which is atomic. */
     private interface NameChange {
         void applyTo(SortedMap<String, Inode> names);
     }
 
-    /** A disk on which these files are safely stored. */
+    /** Returns a disk on which the given files are already durable. */
     public static FaultyDisk holding(Map<String, byte[]> files) {
         FaultyDisk disk = new FaultyDisk();
         files.forEach((name, bytes) -> {
@@ -121,33 +151,37 @@ public final class FaultyDisk implements Disk {
         return disk;
     }
 
-    /** An empty disk whose files are to be overwritten, and those of the disks that power losses make of it. */
+    /** Returns an empty disk that is marked for asynchronous overwrites. The mark carries over power losses. */
     public static FaultyDisk overwritable() {
         FaultyDisk disk = new FaultyDisk();
         disk.overwritable = true;
         return disk;
     }
 
-    /** Whether its files are to be overwritten where that can be done. */
+    /** Whether the test rig should call {@link #overwriteOn} when it starts a store on this disk. */
     public boolean isOverwritable() {
         return overwritable;
     }
 
-    /** What programs see of all files, by name. */
+    /** Returns a copy of all files by name, including their unsynced changes. */
     public SortedMap<String, byte[]> files() {
         SortedMap<String, byte[]> files = new TreeMap<>();
         names.forEach((name, inode) -> files.put(name, inode.cached.copy()));
         return files;
     }
 
-    /** The disk as the next start finds it when the process was killed: programs see all that was written. */
+    /** Simulates a process crash and returns this disk. The page cache survives, so no write is lost. */
     public FaultyDisk afterKill() {
         off = false;
         powerLossAt = -1;
         return this;
     }
 
-    /** The disk as the next start finds it after a power loss; asks for each unsynced piece whether it survived. */
+    /**
+     * Returns a new disk with the state after a power loss, and leaves this one unchanged.
+     *
+     * @param survives decides for each unsynced change whether it reached the disk
+     */
     public FaultyDisk afterPowerLoss(BooleanSupplier survives) {
         SortedMap<String, Inode> left = new TreeMap<>(durableNames);
         for (NameChange change : unsyncedNames) {
@@ -171,98 +205,97 @@ public final class FaultyDisk implements Disk {
         return next;
     }
 
-    /** After a power loss that any part of the unsynced survives. */
+    /** Returns a new disk on which a random subset of the unsynced changes has survived. */
     public FaultyDisk afterPowerLoss(Random random) {
         return afterPowerLoss(random::nextBoolean);
     }
 
-    /**
-     * Files can be overwritten from now on.
-     *
-     * @param background where and when that happens
-     */
+    /** Enables asynchronous overwrites, which run on the given executor. */
     public void overwriteOn(Background background) {
         overwriting = background;
     }
 
-    /** Asked for each overwrite whether it is refused after a part was written. */
+    /** Lets the supplier decide for each overwrite whether it is refused after half of its bytes were written. */
     public void refuseOverwrites(BooleanSupplier refuses) {
         refusing = refuses;
     }
 
-    /** Everything together may take so many bytes. */
+    /** Limits the total size of all files. */
     public void limitTo(long bytes) {
         capacity = bytes;
     }
 
-    /** The limit is a quota: the disk seems to have room all the time. */
+    /** Makes the capacity act like a disk quota: writes fail at the limit, but the disk still reports plenty of free space. */
     public void hideLimit() {
         quota = true;
     }
 
-    /** Files that were opened for writing and not closed. */
+    /** Returns the number of files that are open for writing. */
     public int openFiles() {
         return open.size();
     }
 
-    /** Bytes that all files take. */
+    /** Returns the total size of all files. */
     public long used() {
         return names.values().stream().mapToLong(inode -> inode.cached.length).sum();
     }
 
     /**
-     * Syncs of these files fail from now on, and as on Linux the cache then takes the pages for written. Asked once for
-     * every sync, by name, {@code "."} for the directory. A disk without room says that this is why.
+     * Makes syncs of the matching files fail. As on Linux, a failed sync marks the dirty pages clean, so a retry does not persist them.
+     * If the disk is full, a file's sync fails with {@link DiskFullException}.
+     *
+     * @param files called once per sync with the file's name, or with {@code "."} for the directory
      */
     public void failSyncsOf(Predicate<String> files) {
         failingSyncs = files;
     }
 
-    /** These files have a sector that cannot be read. */
+    /** Simulates a bad sector: reading a matching file ends with an I/O error instead of end-of-file. */
     public void failReadsOf(Predicate<String> files) {
         failingReads = files;
     }
 
-    /** These files cannot be opened for writing, for want of a descriptor. */
+    /** Makes opening the matching files for writing fail with "Too many open files". */
     public void refuseToOpen(Predicate<String> files) {
         refusedOpenings = files;
     }
 
-    /** These files cannot be deleted. */
+    /** Makes deleting the matching files fail. */
     public void refuseToDelete(Predicate<String> files) {
         refusedDeletions = files;
     }
 
-    /** What a sync that fails has on disk nevertheless: asks for each unsynced piece. Nothing unless told. */
+    /** Lets the supplier decide for each unsynced change whether a failed sync persists it anyway. By default it persists none. */
     public void landOnFailedSyncs(BooleanSupplier lands) {
         landing = lands;
     }
 
     /**
-     * The disk has so many bytes left from this operation on, counted from now, 0 for the next; when that is to create or
-     * rename, it is refused.
+     * Schedules the disk to fill up at an operation. If that operation is a creation or a rename, it fails.
+     *
+     * @param operation the operation's index, where 0 is the next one
+     * @param room the free space that remains
      */
     public void fillUpAt(int operation, long room) {
         fullAt = operations + operation;
         roomWhenFull = room;
     }
 
-    /** The power goes at this operation, counted from now, 0 for the next. */
+    /** Schedules a power loss at the operation with the given index, where 0 is the next one. */
     public void losePowerAt(int operation) {
         powerLossAt = operations + operation;
     }
 
-    /** The power does not go after all. */
     public void keepPower() {
         powerLossAt = -1;
     }
 
-    /** Operations so far that change something or sync. */
+    /** Returns the number of changes and syncs so far. */
     public int operations() {
         return operations;
     }
 
-    /** The latest of them, by kind and file: what was under way when the power went. */
+    /** Describes the latest operation, such as {@code sync a}. After a power loss, that is the interrupted one. */
     public String lastOperation() {
         return lastOperation;
     }
@@ -271,7 +304,10 @@ public final class FaultyDisk implements Disk {
         return off;
     }
 
-    /** Before a sync: it has not happened. After a change: it has, in the cache. */
+    /**
+     * Counts an operation, and cuts the power if that is due. A sync calls this first, so an interrupted sync has no effect. A change
+     * calls it last, so an interrupted change is in the page cache and may survive.
+     */
     private void operation(String what) {
         requirePower();
         lastOperation = what;
@@ -406,7 +442,7 @@ public final class FaultyDisk implements Disk {
         return Math.max(0, capacity - used());
     }
 
-    /** What can be read of a file before the sector that cannot. */
+    /** A stream that throws an I/O error instead of reporting end-of-file. */
     private static final class Unreadable extends FilterInputStream {
         Unreadable(InputStream readable) {
             super(readable);
@@ -425,7 +461,7 @@ public final class FaultyDisk implements Disk {
     private final class OpenFile implements DiskFile {
         private final String name;
         private final Inode inode;
-        /** Opened for that when it is first asked for, and ready when it is asked again. */
+        /** Models a lazy open: the first call of {@link #canOverwrite()} returns false, and only prepares the file. */
         private boolean canOverwrite;
 
         private boolean overwrites;

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
-/** The fixture itself: what it forgets is what a real disk may forget. */
+/** Checks the fault model of {@link FaultyDisk}: it loses only the data that a real disk may lose. */
 class FaultyDiskTest extends DiskContract {
     private final FaultyDisk disk = new FaultyDisk();
 

@@ -9,30 +9,39 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What stands between the nodes of a simulated cluster. */
+/**
+ * The network faults that are active in a {@link SimulatedCluster}. Tests inject them here, and {@link PartitionedReplicas} applies
+ * them.
+ */
 public final class Firewall {
     private final Set<String> down = new TreeSet<>();
     private final Set<String> mute = new TreeSet<>();
+
+    /** The extra latency of calls to each node. */
     private final Map<String, Long> slow = new TreeMap<>();
+
+    /** The paused nodes, each with the requests that it will handle when it resumes. */
     private final Map<String, List<Runnable>> paused = new LinkedHashMap<>();
+
+    /** The groups of nodes that can reach each other. The list is empty while there is no partition. */
     private List<Set<String>> islands = List.of();
 
-    /** The node is not there: calls to it and from it are refused, which is certain. */
+    /** Takes the node down. Connections to and from it are refused, so calls fail with a definite outcome. */
     public void down(String node) {
         down.add(node);
     }
 
-    /** The node is back. */
+    /** Brings the node back up. */
     public void up(String node) {
         down.remove(node);
     }
 
-    /** The node takes calls but works on none of them before {@link #resume}. */
+    /** Pauses the node. Its incoming requests are queued until {@link #resume}. */
     public void pause(String node) {
         paused.putIfAbsent(node, new ArrayList<>());
     }
 
-    /** The node works on all that it took while it was paused. */
+    /** Resumes the node, which handles its queued requests in order. */
     public void resume(String node) {
         List<Runnable> taken = paused.remove(node);
         if (taken != null) {
@@ -40,24 +49,24 @@ public final class Firewall {
         }
     }
 
-    /** The node does what it is asked, and its answers get lost. */
+    /** Drops the node's responses. It still executes the requests. */
     public void mute(String node) {
         mute.add(node);
     }
 
-    /** Every call to the node takes this much longer, in milliseconds. */
+    /** Sets the extra latency of every call to the node. */
     public void slow(String node, long millis) {
         slow.put(node, millis);
     }
 
-    /** Calls between different islands vanish. A node on no island stands alone. */
+    /** Partitions the network. Messages between groups are dropped, and a node that is in no group is isolated. */
     public void cut(List<? extends Collection<String>> groups) {
         List<Set<String>> cut = new ArrayList<>();
         groups.forEach(group -> cut.add(new TreeSet<>(group)));
         islands = cut;
     }
 
-    /** Everything works again: nodes are up and awake, links are whole and fast. */
+    /** Removes all faults, and resumes all paused nodes. */
     public void heal() {
         down.clear();
         mute.clear();
@@ -91,7 +100,7 @@ public final class Firewall {
         return islands.stream().noneMatch(island -> island.contains(one) && island.contains(other));
     }
 
-    /** Runs the work, or keeps it while the node is paused. */
+    /** Delivers a request to the node, or queues it if the node is paused. */
     void enter(String node, Runnable work) {
         List<Runnable> taken = paused.get(node);
         if (taken != null) {

@@ -4,7 +4,7 @@ import io.kvorum.cluster.Incarnations;
 import io.kvorum.replication.members.IncarnationMonitor;
 import io.vertx.core.Future;
 
-/** Keeps no lives and shows them to nobody, for tests that ask for none. */
+/** A stub that neither stores nor publishes incarnations, for tests that do not depend on them. */
 public final class ForgottenIncarnations implements IncarnationMonitor.Store {
     @Override
     public Future<Void> save(Incarnations incarnations) {

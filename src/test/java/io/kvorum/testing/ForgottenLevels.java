@@ -6,14 +6,14 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.replication.members.LevelMonitor;
 import io.vertx.core.Future;
 
-/** Keeps no levels and shows them to nobody, for tests that ask for none. */
+/** A stub that neither stores nor publishes levels, for tests that do not depend on them. */
 public final class ForgottenLevels implements LevelMonitor.Ports {
-    /** Of a node that speaks the first level. */
+    /** Returns a monitor for a node that supports only level 1. */
     public static LevelMonitor watch(String node, Topology topology) {
         return new LevelMonitor(topology, first(node), new ForgottenLevels());
     }
 
-    /** A node that speaks the first level. */
+    /** Returns the levels of a node that supports only level 1. */
     public static Levels first(String node) {
         return Levels.of(node, new SpokenLevels(1, 1, 1, 1));
     }

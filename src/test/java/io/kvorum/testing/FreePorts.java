@@ -8,8 +8,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Free ports, for nodes that must know each other's before they start. They lie below the range from which the system takes the ports of
- * outgoing connections, so no connection snatches one away meanwhile. Nor does another test process: each has a block of its own.
+ * Allocates ports for nodes that must know each other's addresses before they start. The ports are below the ephemeral range, so no
+ * outgoing connection can take one in the meantime. Each test JVM reserves its own block, so parallel tests cannot either.
  */
 public final class FreePorts {
     private static final int FIRST = 10_000;
@@ -19,16 +19,17 @@ public final class FreePorts {
     /** Listens on the port below the block until the process ends, which tells other processes that the block is taken. */
     private static final ServerSocket CLAIM = claimBlock();
 
+    /** The offset in the block of the next port to try. */
     private static int next;
 
     private FreePorts() {}
 
-    /** So many, each another. */
+    /** Returns the given number of distinct free ports. */
     public static List<Integer> some(int count) {
         return Stream.generate(() -> row(1)).limit(count).toList();
     }
 
-    /** The first of so many in a row. */
+    /** Finds a range of consecutive free ports, and returns the first. */
     public static synchronized int row(int count) {
         for (int tried = 0; tried < BLOCK; tried++) {
             int offset = next + count > BLOCK ? 0 : next;

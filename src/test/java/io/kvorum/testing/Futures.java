@@ -10,24 +10,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/** Waits for futures in tests, on a thread that is no event loop. */
+/** Waits for Vert.x futures and asserts on their outcomes. The methods that wait must not be called on an event loop. */
 public final class Futures {
     private static final long PATIENCE_SECONDS = 60;
 
     private Futures() {}
 
-    /** The future's result; its failure is thrown as it is. */
+    /** Waits for the future and returns its result. A failure is rethrown without being wrapped. */
     public static <T> T await(Future<T> future) {
         try {
             return future.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            throw new AssertionError("Nothing happened in " + PATIENCE_SECONDS + " s", e);
+            throw new AssertionError("The future did not complete within " + PATIENCE_SECONDS + " s", e);
         }
     }
 
     /**
-     * Starts the work on a context, and awaits its result. From the test's thread, a handler may be attached to a response
-     * after its body and end have passed.
+     * Starts the work on a Vert.x context, and waits for its result. This avoids a race: on the test's thread, a handler might be
+     * attached to an HTTP response only after its body has been delivered.
      */
     public static <T> T awaitOnContext(Vertx vertx, Supplier<Future<T>> work) {
         Context context = vertx.getOrCreateContext();
@@ -56,10 +56,10 @@ public final class Futures {
         return future.cause();
     }
 
-    /** The future's failure, which must be of this type. */
+    /** Waits for the future, asserts that it failed with the given type, and returns the failure. */
     public static <E extends Throwable> E failure(Future<?> future, Class<E> type) {
         Throwable failure = catchThrowable(() -> await(future));
-        assertThat(failure).as("failure of what came to %s", future.result()).isInstanceOf(type);
+        assertThat(failure).as("failure of the future (its result: %s)", future.result()).isInstanceOf(type);
         return type.cast(failure);
     }
 }

@@ -10,14 +10,17 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.time.Duration;
 
-/** Plain blocking HTTP for tests, as a client that knows nothing of Kvorum would speak it. */
+/**
+ * A generic blocking HTTP client for tests, which uses none of Kvorum's client code. Headers are passed as alternating names and
+ * values. Network errors are thrown, whereas {@link NodeApi} returns them.
+ */
 public final class Http {
     private static final String JSON = "application/json";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private Http() {}
 
-    /** An answer with its body as text. */
+    /** An HTTP response with its body as text. */
     public record Answer(int status, String body, MultiMap headers) {
         public JsonObject json() {
             return new JsonObject(body);
@@ -32,11 +35,12 @@ public final class Http {
         return send("GET", url, null, null, headers);
     }
 
+    /** Sends a PUT whose JSON body has the given string as its {@code value}. */
     public static Answer put(String url, String value, String... headers) {
         return putJson(url, new JsonObject().put("value", value).encode(), headers);
     }
 
-    /** Writes with this body. */
+    /** Sends a PUT with the given JSON body. */
     public static Answer putJson(String url, String body, String... headers) {
         return send("PUT", url, JSON, body, headers);
     }
@@ -53,12 +57,12 @@ public final class Http {
         return post(url, body.encode(), headers);
     }
 
-    /** Sends JSON. */
+    /** Sends a POST with the given JSON body. */
     public static Answer post(String url, String json, String... headers) {
         return send("POST", url, JSON, json, headers);
     }
 
-    /** Sends a body as it is. */
+    /** Sends a POST without a default content type. */
     public static Answer postText(String url, String body, String... headers) {
         return send("POST", url, null, body, headers);
     }

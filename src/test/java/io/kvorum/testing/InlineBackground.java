@@ -3,7 +3,7 @@ package io.kvorum.testing;
 import io.kvorum.port.Background;
 import java.util.function.Consumer;
 
-/** Runs work and callback at once: the most re-entrant background there can be. */
+/** A {@link Background} that runs the work and its callback synchronously, which exposes re-entrancy bugs in the caller. */
 public final class InlineBackground implements Background {
     @Override
     public <T> void run(Work<T> work, Consumer<T> succeeded, Consumer<Throwable> failed) {

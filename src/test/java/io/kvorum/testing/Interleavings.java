@@ -3,9 +3,10 @@ package io.kvorum.testing;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 
 /**
- * What Lincheck tries of a shared object: scenarios of a few operations on a few threads, and for each of them the
- * orders in which the threads can take turns. Every outcome must be one that the operations could have had one after
- * the other. There are more scenarios when the matrices go deeper. They come from a fixed seed, so that a failure, which prints its scenario and the turns, comes again.
+ * Checks with Lincheck's model checker that a shared object is linearizable. Lincheck generates short two-thread scenarios and explores
+ * their interleavings; every outcome must match some sequential execution.
+ *
+ * <p>The budget grows with {@link Coverage#depth}. The seed is fixed, so a failure is reproducible, and it prints its interleaving.
  */
 public final class Interleavings {
     private static final long PATIENCE_MILLIS = 300_000;
@@ -13,14 +14,14 @@ public final class Interleavings {
     private Interleavings() {}
 
     /**
-     * Tries them.
+     * Runs the model checker.
      *
-     * @param operations public, with a constructor without parameters and methods marked as operations
-     * @throws org.jetbrains.lincheck.LincheckAssertionError when an outcome has no explanation
+     * @param operations a public class with a no-argument constructor, whose methods are annotated as Lincheck operations
+     * @throws org.jetbrains.lincheck.LincheckAssertionError if an outcome is not linearizable
      */
     public static void check(Class<?> operations) {
         new ModelCheckingOptions()
-                // A turn that takes long says that the computer is busy; one that loops is noticed by its loops.
+                // A slow invocation only means a busy machine. Lincheck detects livelocks by counting loop iterations.
                 .invocationTimeout$lincheck(PATIENCE_MILLIS)
                 .iterations(Coverage.deeper(1, 5))
                 .invocationsPerIteration(Coverage.deeper(30, 100))

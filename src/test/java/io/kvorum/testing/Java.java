@@ -7,24 +7,24 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What runs Kvorum in a process of its own. */
+/** Locates the JDK and the packaged jars, for tests that run Kvorum in a child process. */
 public final class Java {
-    /** Saves a sixth of a start. A JVM warns on standard output where it cannot have huge pages. */
+    /** Huge pages cut startup time by a sixth, but a JVM prints a warning to standard output if they are unavailable. */
     private static final boolean HAS_HUGE_PAGES = hasHugePages();
 
     private Java() {}
 
-    /** The JDK that runs this test. */
+    /** Returns the home directory of the JDK that runs this test. */
     public static Path home() {
         return Path.of(System.getProperty("java.home"));
     }
 
-    /** The {@code java} that runs this test. */
+    /** Returns the path of that JDK's {@code java} launcher. */
     public static String executable() {
         return home().resolve("bin").resolve("java").toString();
     }
 
-    /** That {@code java} for a process that lives for seconds: what compiler and collector do for long lives only costs. */
+    /** Returns a {@code java} command tuned for a process that runs for seconds: C1 only, the serial collector and no warm-up. */
     public static List<String> shortLived(String... arguments) {
         // The released jar of 0.7.0 would otherwise warm up at each restart.
         List<String> command = new ArrayList<>(
@@ -45,18 +45,18 @@ public final class Java {
         }
     }
 
-    /** For a JVM whose output is compared: it would announce the options that it finds in the user's environment. */
+    /** Removes the user's JVM options from the environment, because the JVM would print them into output that a test compares. */
     public static ProcessBuilder withoutUserOptions(ProcessBuilder builder) {
         builder.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));
         return builder;
     }
 
-    /** The jar that applications depend on, as an absolute path. */
+    /** Returns the absolute path of the library jar that applications depend on. */
     public static Path libraryJar() {
         return kvorumJar().resolveSibling("kvorum-" + BuildVersion.read() + ".jar");
     }
 
-    /** The packaged fat jar, as an absolute path. */
+    /** Returns the absolute path of the executable fat jar. */
     public static Path kvorumJar() {
         Path jar =
                 Path.of(System.getProperty("kvorum.jar", "target/kvorum.jar")).toAbsolutePath();

@@ -3,13 +3,13 @@ package io.kvorum.testing;
 import io.kvorum.ring.Ring;
 import java.util.List;
 
-/** Finds keys that fall where a test wants them. */
+/** Finds keys that hash to the replicas that a test needs. */
 public final class Keys {
     private static final int TRIES = 100_000;
 
     private Keys() {}
 
-    /** A key whose replicas are these nodes, in this order. */
+    /** Returns a key whose preference list is exactly these nodes, in this order. */
     public static String heldBy(Ring ring, String... replicas) {
         List<String> wanted = List.of(replicas);
         for (int i = 0; i < TRIES; i++) {

@@ -12,20 +12,23 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What clients were told about their writes, and whether what is read later agrees with it. Each key has one writer that writes
- * one value after the other, each value once. Thread-safe.
+ * A durability checker. It records the outcome of each write, and later verifies that no acknowledged write was lost. Each key must
+ * have a single writer, which writes distinct values sequentially. Thread-safe.
  */
 public final class LastWrites {
-    /** All that may be read of one key: the last acknowledged value, and any later one whose outcome is unknown. */
+    /** The values that a read of one key may return. */
     private static final class Allowed {
+        /** The last acknowledged value, or null if there is none yet. */
         private String acknowledged;
+
+        /** The values of later writes whose outcome is unknown. */
         private final Set<String> unknown = new HashSet<>();
     }
 
     private final Map<String, Allowed> keys = new TreeMap<>();
     private int acknowledgements;
 
-    /** Books the answer to the write of {@code value}. */
+    /** Records the response to a write of {@code value}. */
     public synchronized void record(String key, String value, Answer answer) {
         Allowed allowed = keys.computeIfAbsent(key, unused -> new Allowed());
         if (answer.status() == 200) {
@@ -37,7 +40,7 @@ public final class LastWrites {
         }
     }
 
-    /** Whether the answer promises that the write happened nowhere and never will. */
+    /** Whether the response guarantees that the write was not applied and never will be. */
     private static boolean isDefinite(Answer answer) {
         return answer.status() == Answer.NOT_SENT || answer.outcome().equals("not_applied");
     }
@@ -46,12 +49,12 @@ public final class LastWrites {
         return acknowledgements;
     }
 
-    /** Reads every key through this node; one sentence for each answer that contradicts what writers were told. */
+    /** Reads every key through the given node, and describes each result that contradicts the recorded writes. */
     public synchronized List<String> violations(NodeApi node) {
         List<String> violations = new ArrayList<>();
         keys.forEach((key, allowed) -> {
-            // A refusal says nothing of the key: nodes that start, or are busy, answer later.
-            Answer answer = await("an answer for " + key)
+            // Retry on 503, which says nothing about the key: the node is starting or overloaded.
+            Answer answer = await("a response for " + key)
                     .atMost(Duration.ofSeconds(60))
                     .pollDelay(Duration.ZERO)
                     .until(() -> node.get(key), read -> read.status() != 503);

@@ -18,8 +18,8 @@ import java.util.function.LongSupplier;
 import org.awaitility.Awaitility;
 
 /**
- * The closed-loop load driver. Each worker is a thread that repeats one operation, with a think time between its turns. Workloads supply
- * the operations and their checks. An operation that throws ends its worker, and fails every later wait and {@link #close}.
+ * A closed-loop load driver. Each worker is a thread that runs one operation in a loop, with a think time between iterations. Workloads
+ * supply the operations and their checks. An operation that throws stops its worker, and fails every later wait and {@link #close}.
  */
 public final class Load implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(5);
@@ -29,17 +29,17 @@ public final class Load implements AutoCloseable {
     private final Duration timeout;
     private final List<Worker> workers = new CopyOnWriteArrayList<>();
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
-    /** Operations share it, and {@link #whilePaused} takes it alone. It is fair, so that busy workers cannot starve a pause. */
+    /** Operations hold the read lock, and {@link #whilePaused} the write lock. It is fair, so that busy workers cannot starve a pause. */
     private final ReadWriteLock gate = new ReentrantReadWriteLock(true);
 
     private volatile boolean stopped;
 
-    /** @param timeout for each wait */
+    /** @param timeout the longest that any one wait may take */
     public Load(Duration timeout) {
         this.timeout = timeout;
     }
 
-    /** Starts a worker. The operation gets the number of its turn, from 0. */
+    /** Starts a worker. The operation receives the iteration number, starting at 0. */
     public void repeat(Duration thinkTime, IntConsumer operation) {
         start(thinkTime::toNanos, turn -> {
             operation.accept(turn);
@@ -101,20 +101,20 @@ public final class Load implements AutoCloseable {
         }
     }
 
-    /** The completed turns of all workers. */
+    /** Returns the total number of iterations that the workers have completed. */
     public long turns() {
         return workers.stream().mapToLong(worker -> worker.turns().get()).sum();
     }
 
-    /** Waits until each worker has completed so many more turns. */
+    /** Waits until each worker has completed the given number of additional iterations. */
     public void awaitTurnsOfEach(int more) {
         workers.stream()
                 .map(worker -> Map.entry(worker.turns(), worker.turns().get() + more))
                 .toList()
-                .forEach(goal -> await("a worker's turns", () -> goal.getKey().get() >= goal.getValue()));
+                .forEach(goal -> await("a worker's iterations", () -> goal.getKey().get() >= goal.getValue()));
     }
 
-    /** Waits until a counter has grown by so much. */
+    /** Waits until the counter has increased by the given amount. */
     public void awaitMore(String what, LongSupplier counter, int more) {
         long goal = counter.getAsLong() + more;
         await(what, () -> counter.getAsLong() >= goal);
@@ -137,7 +137,7 @@ public final class Load implements AutoCloseable {
         }
     }
 
-    /** Ends the workers, and waits for the operations in flight. It reports no failed operation, so it suits a teardown. */
+    /** Stops the workers, and waits for the operations in flight. Unlike {@link #close}, it reports no failures, so it suits a teardown. */
     public void stop() {
         stopped = true;
         CompletableFuture.allOf(workers.stream().map(Worker::ended).toArray(CompletableFuture<?>[]::new))
@@ -145,7 +145,7 @@ public final class Load implements AutoCloseable {
                 .join();
     }
 
-    /** Stops, and fails if any operation has failed. */
+    /** Stops the workers, and asserts that no operation has failed. */
     @Override
     public void close() {
         stop();

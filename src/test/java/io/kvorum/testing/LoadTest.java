@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
-/** If the driver lost a failure, every test under load would pass. */
+/** Tests the load driver itself. If it swallowed a failure, every test under load would pass. */
 class LoadTest {
     private final Load load = new Load(Duration.ofMinutes(1));
 

@@ -9,7 +9,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.slf4j.LoggerFactory;
 
-/** What one logger is told at INFO and above, until closed. */
+/** Captures one logger's messages at INFO and above. Closing it restores the logger's level. */
 public final class LoggedLines implements AutoCloseable {
     private final Queue<String> lines = new ConcurrentLinkedQueue<>();
     private final Logger logger;
@@ -33,7 +33,7 @@ public final class LoggedLines implements AutoCloseable {
         return new LoggedLines(logger);
     }
 
-    /** Each as {@code LEVEL message}, the oldest first. */
+    /** Returns the captured lines as {@code LEVEL message}, oldest first. */
     public List<String> all() {
         return List.copyOf(lines);
     }

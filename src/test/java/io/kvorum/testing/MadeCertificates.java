@@ -17,7 +17,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 
-/** A directory that {@code deploy/make-certificates} writes to. */
+/** Runs {@code deploy/make-certificates}, and reads the certificates that it generates in a directory. */
 public record MadeCertificates(Path directory) {
     /** Skips the test where the script cannot run. */
     public static void assumeOpenSsl() {
@@ -45,7 +45,7 @@ public record MadeCertificates(Path directory) {
         }
     }
 
-    /** For a client that trusts the authority, and has no session to resume. */
+    /** Returns a new client context that trusts the generated CA. It has no cached TLS session, so it forces a full handshake. */
     public SSLContext trust() throws IOException, GeneralSecurityException {
         KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
         authorities.load(null, null);
@@ -57,7 +57,7 @@ public record MadeCertificates(Path directory) {
         return context;
     }
 
-    /** The serial number that a new connection to the node sees. */
+    /** Returns the serial number of the certificate that the node presents to a new connection. */
     public BigInteger serialAt(NodeApi node) throws IOException, GeneralSecurityException {
         try (SSLSocket socket = (SSLSocket)
                 trust().getSocketFactory().createSocket("localhost", node.base().getPort())) {

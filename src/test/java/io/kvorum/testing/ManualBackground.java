@@ -5,7 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
 
-/** Work that runs, callback included, when a test says so. */
+/** A {@link Background} that queues its tasks until the test runs them, so that the test controls the interleaving. */
 public final class ManualBackground implements Background {
     private final Deque<Runnable> queue = new ArrayDeque<>();
 
@@ -23,7 +23,7 @@ public final class ManualBackground implements Background {
         });
     }
 
-    /** Runs the oldest work; false when there is none. */
+    /** Runs the oldest task and its callback. Returns false if the queue is empty. */
     public boolean runOne() {
         Runnable next = queue.pollFirst();
         if (next == null) {
@@ -33,7 +33,7 @@ public final class ManualBackground implements Background {
         return true;
     }
 
-    /** Work that waits. */
+    /** Returns the number of queued tasks. */
     public int waiting() {
         return queue.size();
     }

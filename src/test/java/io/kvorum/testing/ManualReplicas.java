@@ -24,8 +24,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Replicas played by the test: every call is kept until the test says how it ends. A node may also be told beforehand to
- * end all calls of a kind at once, before they return.
+ * A mock of {@link Replicas} for coordinator tests. It records each call and leaves it pending until the test completes or fails it. A
+ * node can also be stubbed to respond immediately, before the call returns.
  */
 public final class ManualReplicas implements Replicas {
     private static final long START_MILLIS = 1_763_846_033_123L;
@@ -33,24 +33,40 @@ public final class ManualReplicas implements Replicas {
     private final List<Call<Record, Void>> stores = new ArrayList<>();
     private final List<Call<Asked, Record>> fetches = new ArrayList<>();
     private final List<Call<WriteRequest, WriteAnswer>> forwards = new ArrayList<>();
+
+    /** The nodes whose stores and fetches fail immediately, with the code of the failure. */
     private final Map<String, FailureCode> refusing = new HashMap<>();
+
+    /** The nodes whose fetches complete immediately, with the record that they return. */
     private final Map<String, Record> atOnce = new HashMap<>();
+
+    /** The nodes that acknowledge stores immediately. */
     private final Set<String> acking = new TreeSet<>();
+
     private final Set<String> down = new TreeSet<>();
+
+    /** The local fsync, which all new versions share. */
     private final Promise<Void> durable = Promise.promise();
+
+    /** The stubbed result of {@link #mint}. Without one, each call creates a new version. */
     private Future<Minted> minted;
+
     private int mints;
     private final List<Looking> looks = new ArrayList<>();
+
+    /** The result of a lookup of the local record. */
     private Look look = new Look(false, null, null, 0);
+
+    /** The result of a lookup whose size limit is high enough for a large record. */
     private Future<Look> grown = Future.succeededFuture(look);
 
-    /** What a coordinator asked for, and what it holds of it; null when it did not say. */
+    /** The arguments of a fetch: the key, and the coordinator's own copy, which is null if it supplied none. */
     public record Asked(String key, Held held) {}
 
-    /** A look that a coordinator took at this node's own state. */
+    /** The arguments of a lookup of the local record. */
     public record Looking(long maxBytes, boolean digested) {}
 
-    /** One call that a coordinator made. */
+    /** A recorded call to a node, with the promise of its response. */
     public record Call<I, O>(String node, I item, long deadlineNanos, Promise<O> promise) {}
 
     @Override
@@ -98,12 +114,12 @@ public final class ManualReplicas implements Replicas {
 
     @Override
     public Future<KeysResponse> keys(String node, KeysRequest request, long deadlineNanos) {
-        throw new AssertionError("nobody lists keys here");
+        throw new AssertionError("Unexpected call: this mock does not support listing keys");
     }
 
     @Override
     public Future<Void> repair(String node, String key, long deadlineNanos) {
-        throw new AssertionError("no replica refuses an old record here");
+        throw new AssertionError("Unexpected repair: this mock never refuses an old record");
     }
 
     @Override
@@ -122,62 +138,62 @@ public final class ManualReplicas implements Replicas {
         return new KvorumException(code, node + " said " + code.code());
     }
 
-    /** The node is known to be down: it is not worth a call, and refuses those that come nevertheless. */
+    /** Marks the node as down. Any store or fetch that is still sent to it fails immediately. */
     public void markDown(String node) {
         down.add(node);
         refusing.put(node, FailureCode.UNAVAILABLE);
     }
 
-    /** The node is known to be up again. */
+    /** Marks the node as up again. */
     public void markUp(String node) {
         down.remove(node);
         refusing.remove(node);
     }
 
-    /** From now on every call to the node fails before it returns. */
+    /** Makes later stores and fetches at the node fail immediately. */
     public void refuseAtOnce(String node, FailureCode code) {
         refusing.put(node, code);
     }
 
-    /** From now on the node stores what it gets before the call returns. */
+    /** Makes the node acknowledge later stores immediately. */
     public void ackAtOnce(String node) {
         refusing.remove(node);
         acking.add(node);
     }
 
-    /** From now on the node answers every read with this record, or null, before the call returns. */
+    /** Makes the node respond to later fetches immediately. A null record means that it does not have the key. */
     public void answerAtOnce(String node, Record recordOrNull) {
         refusing.remove(node);
         atOnce.put(node, recordOrNull);
     }
 
-    /** From now on a look at this node's own state shows this. */
+    /** Stubs the result of local lookups. */
     public void lookShows(Look shown) {
         look = shown;
     }
 
-    /** From now on a look at this node's own state shows that its record is so long, and ends like this when it may be. */
+    /** Stubs a large local record. A lookup gets the given result if its size limit allows, and otherwise only the record's length. */
     public void lookShows(long lineBytes, Future<Look> whole) {
         look = new Look(false, null, null, lineBytes);
         grown = whole;
     }
 
-    /** What the next writes get instead of a version. */
+    /** Stubs the result of later calls of {@link #mint}. */
     public void mintEndsWith(Future<Minted> result) {
         minted = result;
     }
 
-    /** The minted record is on this node's disk. */
+    /** Completes the local fsync of the new version. */
     public void selfIsDurable() {
         durable.complete();
     }
 
-    /** The minted record did not get to this node's disk. */
+    /** Fails the local fsync of the new version. */
     public void selfFails(FailureCode code) {
         durable.fail(failure("self", code));
     }
 
-    /** Ends all stores under way at the node. */
+    /** Acknowledges all pending stores at the node. */
     public void ack(String node) {
         for (Call<Record, Void> call : List.copyOf(stores)) {
             if (call.node().equals(node)) {
@@ -186,7 +202,7 @@ public final class ManualReplicas implements Replicas {
         }
     }
 
-    /** Fails all stores under way at the node. */
+    /** Fails all pending stores at the node. */
     public void failStore(String node, FailureCode code) {
         for (Call<Record, Void> call : List.copyOf(stores)) {
             if (call.node().equals(node)) {
@@ -195,7 +211,7 @@ public final class ManualReplicas implements Replicas {
         }
     }
 
-    /** Answers all reads under way at the node; null says that it never heard of the key. */
+    /** Completes all pending fetches at the node. A null record means that it does not have the key. */
     public void answer(String node, Record recordOrNull) {
         for (Call<Asked, Record> call : List.copyOf(fetches)) {
             if (call.node().equals(node)) {
@@ -204,7 +220,7 @@ public final class ManualReplicas implements Replicas {
         }
     }
 
-    /** Fails all reads under way at the node. */
+    /** Fails all pending fetches at the node. */
     public void failFetch(String node, FailureCode code) {
         for (Call<Asked, Record> call : List.copyOf(fetches)) {
             if (call.node().equals(node)) {
@@ -213,48 +229,48 @@ public final class ManualReplicas implements Replicas {
         }
     }
 
-    /** Fails the last forward. */
+    /** Fails the most recent forwarded write. */
     public void failForward(FailureCode code) {
         Call<WriteRequest, WriteAnswer> last = forwards.get(forwards.size() - 1);
         last.promise().fail(failure(last.node(), code));
     }
 
-    /** Answers the last forward. */
+    /** Completes the most recent forwarded write. */
     public void answerForward(WriteAnswer answer) {
         forwards.get(forwards.size() - 1).promise().complete(answer);
     }
 
-    /** Nodes that got a record, in order, once for each call. */
+    /** Returns the target node of each store, in call order. */
     public List<String> storedAt() {
         return stores.stream().map(Call::node).toList();
     }
 
-    /** Nodes that were read, in order. */
+    /** Returns the target node of each fetch, in call order. */
     public List<String> fetchedFrom() {
         return fetches.stream().map(Call::node).toList();
     }
 
-    /** Nodes that were forwarded to, in order. */
+    /** Returns the target node of each forwarded write, in call order. */
     public List<String> forwardedTo() {
         return forwards.stream().map(Call::node).toList();
     }
 
-    /** All calls that store, ended ones included. */
+    /** Returns all stores, pending or completed. */
     public List<Call<Record, Void>> stores() {
         return stores;
     }
 
-    /** All calls that read, ended ones included. */
+    /** Returns all fetches, pending or completed. */
     public List<Call<Asked, Record>> fetches() {
         return fetches;
     }
 
-    /** All looks at this node's own state. */
+    /** Returns all lookups of the local record. */
     public List<Looking> looks() {
         return looks;
     }
 
-    /** Writes that asked for a version. */
+    /** Returns the number of calls of {@link #mint}. */
     public int mints() {
         return mints;
     }

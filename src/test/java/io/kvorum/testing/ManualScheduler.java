@@ -4,11 +4,13 @@ import io.kvorum.port.Scheduler;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
-/** Tasks that run when a test says so, in the order of their time and then of their making. */
+/** A {@link Scheduler} on a {@link ManualClock}. Tasks run only when the test calls {@link #runOne}, ordered by due time, then FIFO. */
 public final class ManualScheduler implements Scheduler {
     private final ManualClock clock;
     private final PriorityQueue<Task> tasks =
             new PriorityQueue<>(Comparator.comparingLong(Task::dueMillis).thenComparingLong(Task::number));
+
+    /** The number of tasks scheduled so far, which is also the next sequence number. */
     private long made;
 
     public ManualScheduler(ManualClock clock) {
@@ -24,7 +26,7 @@ public final class ManualScheduler implements Scheduler {
         return () -> tasks.remove(task);
     }
 
-    /** At once: a test hands over one thing at a time, so nothing else has arrived. */
+    /** Runs the task immediately. A test delivers one event at a time, so there are no other events to yield to. */
     @Override
     public void soon(Runnable body) {
         body.run();
@@ -34,7 +36,7 @@ public final class ManualScheduler implements Scheduler {
         return clock.nanoTime() / 1_000_000;
     }
 
-    /** Runs one task that is due; false when none is. */
+    /** Runs the earliest task that is due. Returns false if none is due. */
     public boolean runOne() {
         if (tasks.isEmpty() || tasks.peek().dueMillis() > now()) {
             return false;
@@ -43,12 +45,12 @@ public final class ManualScheduler implements Scheduler {
         return true;
     }
 
-    /** How many timers were ever set, those that were cancelled or ran among them. */
+    /** Returns the number of tasks ever scheduled, including those that have run or were cancelled. */
     public long made() {
         return made;
     }
 
-    /** Tasks that wait, due or not. */
+    /** Returns the number of pending tasks, whether due or not. */
     public int waiting() {
         return tasks.size();
     }

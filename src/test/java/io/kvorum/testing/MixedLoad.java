@@ -18,9 +18,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * {@link SteadyClients}, and beside them one client that in each turn adds to a counter, replaces a value under a condition, creates an
- * item, deletes an older one, and lists the items. It is the only writer of these, so it knows every answer beforehand. A watch follows
- * the items.
+ * A workload that covers the main kinds of request, none of which may fail. It runs {@link SteadyClients} and one more client. In each
+ * iteration, that client increments a counter, does a conditional write, creates an item, deletes an old one, and lists the items. It
+ * is the only writer of those keys, so it can predict every response. A watch mirrors the items.
  */
 public final class MixedLoad implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -30,16 +30,26 @@ public final class MixedLoad implements AutoCloseable {
 
     private final SteadyClients plain;
     private final Load load = new Load(PATIENCE);
+
+    /** The keys of the items that exist according to the watch. */
     private final Set<String> watched = ConcurrentHashMap.newKeySet();
+
+    /** The keys of the items that must exist, oldest first. */
     private final List<String> items = new ArrayList<>();
+
+    /** The nodes that receive requests. The list is replaced only while the load is paused. */
     private List<NodeApi> nodes;
+
     private KvConnection watcher;
     private volatile String lastEventId;
     private int calls;
+
+    /** The ETag of the last conditional write, or null before the first. */
     private String etag;
+
     private volatile int turns;
 
-    /** @param watching where the watch may go; it moves on by itself when a node stops */
+    /** @param watching the options of the watch's client, which fails over between its nodes by itself */
     public MixedLoad(List<NodeApi> nodes, KvClientOptions watching) {
         this.nodes = nodes;
         watchAt(watching);
@@ -47,7 +57,7 @@ public final class MixedLoad implements AutoCloseable {
         load.repeat(THINK_TIME, unused -> takeTurn());
     }
 
-    /** Resumes the watch at other nodes, as a client does whose load balancer has dropped the one that it was at. */
+    /** Resumes the watch at other nodes, as a client does when a load balancer drains its node. */
     public void watchAt(KvClientOptions watching) {
         if (watcher != null) {
             watcher.close();
@@ -74,7 +84,7 @@ public final class MixedLoad implements AutoCloseable {
             add(turn);
             replace(turn);
             changeItems(turn);
-            assertThat(listed()).as("listed in turn %d", turn).isEqualTo(items);
+            assertThat(listed()).as("listed in iteration %d", turn).isEqualTo(items);
             turns = turn;
         }
     }
@@ -106,7 +116,7 @@ public final class MixedLoad implements AutoCloseable {
         return call("GET", "/kv?prefix=" + ITEMS, Map.of(), null).body().findValuesAsText("key");
     }
 
-    /** Each call goes to the next node, once. */
+    /** Sends a request to the next node in round-robin order, without retries, and asserts that it succeeds. */
     private Answer call(String method, String target, Map<String, String> headers, String valueOrNull) {
         NodeApi node = nodes.get(calls++ % nodes.size());
         Answer answer = node.call(
@@ -123,17 +133,17 @@ public final class MixedLoad implements AutoCloseable {
         return answer;
     }
 
-    /** Returns when no request is under way at any other node. */
+    /** Routes all further requests to the given nodes. Waits for the requests in flight first. */
     public void use(List<NodeApi> others) {
         plain.use(others);
         load.whilePaused(() -> nodes = others);
     }
 
-    /** Waits for some more requests of each kind, and until the watch has told of them; fails if any has failed so far. */
+    /** Waits until a few more requests of each kind have completed and the watch has caught up. Fails if any request has failed. */
     public void awaitProgress() {
         int wanted = turns + 3;
         plain.awaitProgress();
-        load.await("turns", () -> turns >= wanted);
+        load.await("iterations", () -> turns >= wanted);
         String item = item(wanted);
         load.await("the watch", () -> watched.stream().anyMatch(key -> key.compareTo(item) >= 0));
     }
@@ -142,7 +152,7 @@ public final class MixedLoad implements AutoCloseable {
         return ITEMS + "%06d".formatted(turn);
     }
 
-    /** Ends the load, reads all that was written through this node, and waits until the watch has told of the last change. */
+    /** Stops the load, verifies the written data through the given node, and waits for the watch to converge. */
     public void assertNothingFailedOrLost(NodeApi node) {
         awaitProgress();
         plain.assertNothingFailedOrLost(node);

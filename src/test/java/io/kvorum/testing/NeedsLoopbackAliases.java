@@ -10,11 +10,11 @@ import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Skips a test on systems where not all of 127.0.0.0/8 belongs to the machine, such as macOS. */
+/** Skips a test on systems that do not route all of 127.0.0.0/8 to loopback, such as macOS. */
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(NeedsLoopbackAliases.Condition.class)
 public @interface NeedsLoopbackAliases {
-    /** Tries an unusual address, because people often add 127.0.0.2 alone by hand. */
+    /** Probes an unusual address, because developers often add an alias for 127.0.0.2 only. */
     final class Condition implements ExecutionCondition {
         @Override
         public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {

@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A real nginx on a free port of loopback. Without one on the {@code PATH} the test is skipped; with {@code REQUIRE_NGINX=1} in the
- * environment it fails instead.
+ * Runs a real nginx on a free loopback port. If nginx is not on the {@code PATH}, the test is skipped, or fails if
+ * {@code REQUIRE_NGINX=1} is set.
  */
 public final class Nginx implements AutoCloseable {
     private final int port = FreePorts.some(1).get(0);
@@ -39,14 +39,14 @@ public final class Nginx implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
-        // It writes this file when it listens.
+        // nginx writes its pid file once it is listening.
         await().pollInterval(Duration.ofMillis(10))
                 .atMost(Duration.ofSeconds(30))
                 .until(() -> !process.isAlive() || Files.exists(directory.resolve("nginx.pid")));
         assertThat(process.isAlive()).as(Files.readString(log)).isTrue();
     }
 
-    /** With {@code deploy/nginx.conf}, in front of three {@code host:port}. */
+    /** Starts nginx with {@code deploy/nginx.conf} in front of three upstreams, each given as {@code host:port}. */
     public static Nginx deployed(Path directory, String first, String second, String third) throws IOException {
         return new Nginx(
                 directory,
@@ -56,7 +56,7 @@ public final class Nginx implements AutoCloseable {
                         .replace("127.0.0.1:8082 ", third + " "));
     }
 
-    /** With its defaults, and these directives for all paths. */
+    /** Starts nginx with its default settings, and the given directives in {@code location /}. */
     public static Nginx with(Path directory, String directives) throws IOException {
         return new Nginx(
                 directory, "events {}\nhttp { server { listen 127.0.0.1:8000; location / { " + directives + " } } }");

@@ -8,7 +8,7 @@ import io.kvorum.ring.PreferenceList;
 import io.kvorum.version.Sibling;
 import io.vertx.core.Future;
 
-/** For coordinators of plain requests: a round fails the test. */
+/** A stub for tests that send only plain requests. Any attempt to start a Paxos round fails the test. */
 public final class NoPaxos implements PaxosCoordinator {
     @Override
     public void requirePossible() {

@@ -20,41 +20,41 @@ import java.util.Map;
 import javax.net.ssl.SSLContext;
 
 /**
- * One running node as a stranger sees it: plain HTTP, none of our own classes on the way. Calls block until the node answered,
- * the connection broke or {@link #PATIENCE} has passed; none of these throws. Thread-safe.
+ * A black-box client for one running node, which uses plain HTTP and none of Kvorum's client code. Calls block. A network error or a
+ * timeout is not thrown, but returned as a pseudo status of {@link Answer}. Thread-safe.
  *
- * @param token goes with every request; null for none
+ * @param token the bearer token for every request, or null to send none
  */
 public record NodeApi(URI base, WebClient http, String token) {
     private static final ObjectMapper JSON = new ObjectMapper();
-    /** Far above every deadline a node keeps by itself, so that running into it is a finding. */
+    /** Much longer than any of the node's own deadlines, so reaching it indicates a bug. */
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     /**
-     * What came back.
+     * An HTTP response, or the reason why there was none.
      *
-     * @param status the HTTP status; {@link #NOT_SENT} when no connection was made, {@link #BROKEN} when it broke before the
-     *     answer, {@link #LATE} when no answer came in time
-     * @param text the body as it came, the empty string when there is none
-     * @param body the JSON in it, a missing node when there is none
-     * @param etag that header as it came, null without it
+     * @param status the HTTP status; or {@link #NOT_SENT} if connecting failed, {@link #BROKEN} if the connection broke before the
+     *     response, and {@link #LATE} if the request timed out
+     * @param text the raw body, which may be empty
+     * @param body the parsed body, or a missing node if it is not JSON
+     * @param etag the raw ETag header, or null if it is absent
      */
     public record Answer(int status, String text, JsonNode body, String etag) {
         public static final int NOT_SENT = 0;
         public static final int BROKEN = 1;
         public static final int LATE = 2;
 
-        /** The value of a 200, null otherwise. */
+        /** Returns the value in a 200 response, or null if the response has none. */
         public String value() {
             return status == 200 ? body.path("value").textValue() : null;
         }
 
-        /** The stable code of a problem, the empty string otherwise. */
+        /** Returns the failure code of an error response, or the empty string if there is none. */
         public String code() {
             return body.path("code").asText();
         }
 
-        /** What a problem says about a write, the empty string when it says nothing. */
+        /** Returns the write outcome that an error response reports, or the empty string if there is none. */
         public String outcome() {
             return body.path("outcome").asText();
         }
@@ -64,7 +64,7 @@ public record NodeApi(URI base, WebClient http, String token) {
         this(base, WebClients.PLAIN, null);
     }
 
-    /** The same node over TLS, under the name localhost, on connections of its own. */
+    /** Returns a client that reaches the same node as {@code localhost} over TLS, with its own connection pool. */
     public NodeApi overTls(SSLContext trust) {
         return new NodeApi(URI.create("https://localhost:" + base.getPort()), WebClients.overTls(trust), token);
     }
@@ -81,7 +81,7 @@ public record NodeApi(URI base, WebClient http, String token) {
         return put(key, value, "");
     }
 
-    /** Writes with a query, for example {@code ?w=1}. */
+    /** Sends a PUT with a query string, such as {@code ?w=1}. */
     public Answer put(String key, String value, String query) {
         return call("PUT", "/kv/" + encode(key) + query, JSON.createObjectNode().put("value", value), PATIENCE);
     }
@@ -98,7 +98,7 @@ public record NodeApi(URI base, WebClient http, String token) {
         return send(request("DELETE", "/kv/" + encode(key)), null, PATIENCE);
     }
 
-    /** The node's own raw version of the key, without asking any other node. */
+    /** Fetches the node's local record of the key, without involving other replicas. */
     public Answer fetch(String key) {
         return send(
                 request("GET", "/internal/fetch/" + encode(key)).putHeader("X-Kvorum-Cluster", "kvorum"),
@@ -106,7 +106,7 @@ public record NodeApi(URI base, WebClient http, String token) {
                 PATIENCE);
     }
 
-    /** The value of the only sibling this node itself holds; null for a tombstone or an unknown key. */
+    /** Returns the value of the first sibling in the node's local record, or null for a tombstone or a missing key. */
     public String held(String key) {
         return fetch(key).body().path("siblings").path(0).path("value").textValue();
     }
@@ -115,12 +115,12 @@ public record NodeApi(URI base, WebClient http, String token) {
         return ask("/health");
     }
 
-    /** A GET of any path. */
+    /** Sends a GET for an arbitrary path. */
     public Answer ask(String path) {
         return send(request("GET", path), null, PATIENCE);
     }
 
-    /** Whether it takes so many members for up, itself included. */
+    /** Whether the node reports exactly this many members as reachable, including itself. */
     public boolean reaches(int members) {
         return health().body().path("reachable").asInt() == members;
     }
@@ -130,16 +130,15 @@ public record NodeApi(URI base, WebClient http, String token) {
     }
 
     /**
-     * Any call.
+     * Sends an arbitrary request.
      *
-     * @param json the body, null for none
-     * @param patience how long to wait for the answer
+     * @param json the body, or null for none
      */
     public Answer call(String method, String pathAndQuery, JsonNode json, Duration patience) {
         return call(method, pathAndQuery, Map.of(), json, patience);
     }
 
-    /** The same with these headers. */
+    /** Sends an arbitrary request with additional headers. */
     public Answer call(
             String method, String pathAndQuery, Map<String, String> headers, JsonNode json, Duration patience) {
         HttpRequest<Buffer> request = request(method, pathAndQuery).putHeader("Content-Type", "application/json");
@@ -179,7 +178,7 @@ public record NodeApi(URI base, WebClient http, String token) {
         }
     }
 
-    /** A key as it stands in a path. */
+    /** Percent-encodes a key for use in a URL path. */
     public static String encode(String key) {
         return URLEncoder.encode(key, StandardCharsets.UTF_8).replace("+", "%20");
     }

@@ -5,11 +5,11 @@ import io.kvorum.cluster.status.TaskStatus;
 import io.kvorum.cluster.status.VotingStatus;
 import java.util.List;
 
-/** Makes the statuses of nodes for tests. */
+/** Builds {@link NodeStatus} values for tests that need only a few of its many components. */
 public final class NodeStatuses {
     private NodeStatuses() {}
 
-    /** The status of a node that is up, and reports only whom it cannot reach and its tasks. */
+    /** Returns the status of a node that is up, and reports only its unreachable peers and its tasks. */
     public static NodeStatus withTasks(List<String> unreachable, List<TaskStatus> tasks) {
         return new NodeStatus(
                 "up",
@@ -37,7 +37,7 @@ public final class NodeStatuses {
                 null);
     }
 
-    /** A status with only the basic figures and the voting status. All other components are null. */
+    /** Returns a status with only the basic figures and the voting status. All other components are null. */
     public static NodeStatus basic(
             String state,
             String version,

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** A whole node in this JVM for all tests of a class, with a client. To be registered in a static field. */
+/** A JUnit extension that runs one in-process node and a client for all tests of a class. Register it in a static field. */
 public final class OneNode implements BeforeAllCallback, AfterAllCallback {
     private static final String ID = "node1";
 
@@ -18,7 +18,7 @@ public final class OneNode implements BeforeAllCallback, AfterAllCallback {
     private TestNodes nodes;
     private KvClient client;
 
-    /** @param directory is asked when JUnit has filled the fields of the class */
+    /** @param directory supplies the data directory lazily, because JUnit injects a temporary directory only after construction */
     public OneNode(Supplier<Path> directory) {
         this.directory = directory;
     }
@@ -39,7 +39,7 @@ public final class OneNode implements BeforeAllCallback, AfterAllCallback {
         return nodes.address(ID);
     }
 
-    /** Patient enough for a busy machine. */
+    /** Returns client options whose timeout is long enough for a busy machine. */
     public KvClientOptions options() {
         return KvClientOptions.of(address()).timeout(Duration.ofSeconds(30));
     }

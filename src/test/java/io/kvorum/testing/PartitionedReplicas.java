@@ -20,8 +20,9 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * All replicas as one node of a simulated cluster sees them: its own at once, the others through the {@link Firewall}. A
- * call takes a millisecond each way and one on disk. What gets lost ends at the call's deadline, as unknown.
+ * The {@link Replicas} of one node in a {@link SimulatedCluster}. Local calls go straight to the node's store, and remote calls pass
+ * through the {@link Firewall}. Each network hop and each fsync takes a millisecond. If a request or its response is dropped, the call
+ * fails at its deadline with an unknown outcome.
  */
 final class PartitionedReplicas implements Replicas {
     private static final long WIRE_MILLIS = 1;
@@ -30,6 +31,8 @@ final class PartitionedReplicas implements Replicas {
     private final String self;
     private final SimulatedCluster cluster;
     private final VirtualTime time;
+
+    /** This node's failure detector for each peer. */
     private final Map<String, PeerHealth> health = new TreeMap<>();
 
     PartitionedReplicas(String self, SimulatedCluster cluster) {
@@ -74,12 +77,12 @@ final class PartitionedReplicas implements Replicas {
 
     @Override
     public Future<KeysResponse> keys(String node, KeysRequest request, long deadlineNanos) {
-        throw new AssertionError("nobody lists keys here");
+        throw new AssertionError("Unexpected call: this cluster does not support listing keys");
     }
 
     @Override
     public Future<Void> repair(String node, String key, long deadlineNanos) {
-        throw new AssertionError("no replica refuses an old record here");
+        throw new AssertionError("Unexpected repair: these replicas never refuse an old record");
     }
 
     @Override
@@ -97,7 +100,7 @@ final class PartitionedReplicas implements Replicas {
         return node.equals(self) || health(node).reachable();
     }
 
-    /** Pings tell a node that a peer is back before the next request asks. */
+    /** Stands in for background pings, which notice that a peer has recovered before the next request needs it. */
     private void heartbeat(String node) {
         boolean back = !cluster.firewall().isDown(node)
                 && !cluster.firewall().isPaused(node)
@@ -126,7 +129,7 @@ final class PartitionedReplicas implements Replicas {
         time.scheduler().after(WIRE_MILLIS + cluster.firewall().delayMillis(node), () -> arrive(node, work, answer));
         return answer.future().onComplete(done -> {
             deadline.cancel();
-            tell(node, done.cause());
+            tell(node, done);
         });
     }
 
@@ -166,8 +169,8 @@ final class PartitionedReplicas implements Replicas {
         }
     }
 
-    private void tell(String node, Throwable failure) {
-        boolean absent = failure instanceof KvorumException known
+    private void tell(String node, AsyncResult<?> done) {
+        boolean absent = done.cause() instanceof KvorumException known
                 && (known.code() == FailureCode.UNAVAILABLE || known.code() == FailureCode.OUTCOME_UNKNOWN);
         if (absent) {
             health(node).failed(time.clock().nanoTime());

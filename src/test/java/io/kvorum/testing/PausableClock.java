@@ -3,12 +3,16 @@ package io.kvorum.testing;
 import io.kvorum.port.Clock;
 
 /**
- * The system's clocks, of which a test can pause the monotonic one. A {@code VertxScheduler} fires no timeout during the pause, however
- * long the machine takes. Thread-safe.
+ * The system clock, except that a test can pause its monotonic time. A {@code VertxScheduler} fires no timeout during a pause, no
+ * matter how slow the machine is. Thread-safe.
  */
 public final class PausableClock implements Clock {
     private boolean isPaused;
+
+    /** The time that the clock reports while it is paused. */
     private long pausedAtNanos;
+
+    /** How far the running clock is behind {@link System#nanoTime}. */
     private long lagNanos;
 
     @Override
@@ -32,7 +36,7 @@ public final class PausableClock implements Clock {
         isPaused = false;
     }
 
-    /** Moves the clock forward, and leaves it paused. */
+    /** Advances the monotonic time, and leaves it paused. */
     public synchronized void step(long millis) {
         pause();
         pausedAtNanos += millis * 1_000_000;

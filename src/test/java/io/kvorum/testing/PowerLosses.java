@@ -9,9 +9,11 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * What a power loss may leave of a disk: every subset of the unsynced pieces while there are at most 64 of them, or
- * 4096 when the matrix goes deeper; above, a seeded sample, and every subset of which one piece survives or one is missing.
- * A deeper matrix tries each two of them too.
+ * Enumerates the states in which a power loss can leave a {@link FaultyDisk}. Each state is a subset of its unsynced changes.
+ *
+ * <p>The search is exhaustive up to 64 subsets, or 4,096 at a {@link Coverage#depth} above 1. Beyond that it takes a seeded random
+ * sample, plus the edge cases in which at most one change survives or at most one is lost. At a greater depth, it also tries every
+ * pair.
  */
 public final class PowerLosses {
     private static final int EXHAUSTIVE = Coverage.deeper(1 << 6, 1 << 12);
@@ -23,7 +25,7 @@ public final class PowerLosses {
     private final Set<Image> seen = new HashSet<>();
     private final List<FaultyDisk> images = new ArrayList<>();
 
-    /** The content of a disk, to tell whether two subsets come to the same. */
+    /** A disk's contents as a value, to deduplicate subsets that produce the same state. */
     private record Image(List<String> names, List<ByteBuffer> contents) {
         static Image of(FaultyDisk disk) {
             return new Image(
@@ -39,10 +41,10 @@ public final class PowerLosses {
     }
 
     /**
-     * The disks that the next start may find, each once.
+     * Returns the distinct disks that a restart may find.
      *
-     * @param random for the sample
-     * @param coverage is told of the subsets and of the different disks that they come to
+     * @param random draws the sample
+     * @param coverage counts the subsets that were tried, and the distinct states that they produced
      */
     public static List<FaultyDisk> of(FaultyDisk disk, Random random, Coverage coverage) {
         PowerLosses losses = new PowerLosses(disk, random, coverage);
@@ -65,7 +67,10 @@ public final class PowerLosses {
         }
     }
 
-    /** How many there are, or that they are too many. Which pieces there are depends on what survives before them. */
+    /**
+     * Counts the subsets, but stops just above the limit. There is no formula, because a file's changes matter only if its name
+     * survives.
+     */
     private int subsets() {
         Choices choices = new Choices();
         int subsets = 0;
@@ -108,7 +113,7 @@ public final class PowerLosses {
         return pieces[0];
     }
 
-    /** The same answer for all pieces but two. */
+    /** Returns the given value for the changes at two indexes, which may be equal, and the opposite for all others. */
     private static final class Exceptions implements BooleanSupplier {
         private final boolean exception;
         private final int one;

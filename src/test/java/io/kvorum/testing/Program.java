@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Programs of this machine that a test needs and not everybody has. */
+/** Finds and runs external programs, which may not be installed on every machine. */
 public final class Program {
     private Program() {}
 
@@ -20,7 +20,7 @@ public final class Program {
                 .anyMatch(directory -> Files.isExecutable(Path.of(directory, name)));
     }
 
-    /** Whether these tests were started to outlive their terminal, as by nohup: their programs would inherit that. */
+    /** Whether this JVM ignores SIGHUP, as it does under {@code nohup}. Child processes inherit that. */
     public static boolean ignoresHangUps() {
         try (Stream<String> status = Files.lines(Path.of("/proc/self/status"))) {
             return status.filter(line -> line.startsWith("SigIgn:"))
@@ -31,10 +31,10 @@ public final class Program {
         }
     }
 
-    /** How a program ended, and all that it printed. */
+    /** A program's exit status, and its combined standard output and standard error. */
     public record Ended(int status, String output) {}
 
-    /** Runs a program that ends by itself. */
+    /** Runs a program and waits for it to exit. */
     public static Ended run(String... command) throws IOException, InterruptedException {
         Process process =
                 new ProcessBuilder(List.of(command)).redirectErrorStream(true).start();

@@ -6,11 +6,11 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Map;
 
-/** What a proxy answers in place of a node that is gone. */
+/** A response that a proxy generates itself when the node behind it is down. A peer must not mistake it for the node's response. */
 public record ProxyReply(int status, Map<String, String> headers, String text) implements Wire.Reply {
     public static final ProxyReply NO_UPSTREAM = new ProxyReply(503, Map.of(), "upstream connect error");
 
-    /** Pages, errors whose codes nodes use too, and replies that echo the call's headers or add the node's name. */
+    /** Returns typical cases: HTML pages, errors with codes that nodes also use, and responses that echo headers or name the node. */
     public static List<ProxyReply> all() {
         Map<String, String> echo = Map.of(InternalHeaders.NODE, "node2", InternalHeaders.CLUSTER, "kvorum");
         return List.of(

@@ -14,15 +14,16 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * What the released builds offer to users and their programs, one line each. Today's build must offer all of it and may offer
- * more. A list is made from the source of a release, never from that of today.
+ * Checks backward compatibility against the baselines in {@code src/test/resources/public}, which list the released public interface,
+ * one element per line. The current build must offer every element, and may add more. Baselines are generated only from a release's
+ * source.
  */
 public final class PublicList {
     private static final Path DIRECTORY = Path.of("src", "test", "resources", "public");
 
     private PublicList() {}
 
-    /** The lines of one list, for example {@code classes}. */
+    /** Returns the lines of one baseline, such as {@code classes}. */
     public static List<String> released(String name) {
         try {
             return Files.readAllLines(file(name));
@@ -31,7 +32,7 @@ public final class PublicList {
         }
     }
 
-    /** Checks that nothing released is missing. */
+    /** Asserts that the current build offers every element of the named baseline. */
     public static void mustBeAmong(Collection<String> offered, String name) {
         writeIfAsked(name, offered);
         List<String> missing = new ArrayList<>(released(name));
@@ -42,7 +43,7 @@ public final class PublicList {
                 .isEmpty();
     }
 
-    /** Adds to the list with {@code -Dkvorum.public.write=true}, which is for the source of a release. No line is ever taken out. */
+    /** Extends the baseline if {@code -Dkvorum.public.write=true} is set, as it is for a release. Lines are never removed. */
     public static void writeIfAsked(String name, Collection<String> offered) {
         if (Boolean.getBoolean("kvorum.public.write")) {
             try {
@@ -62,7 +63,7 @@ public final class PublicList {
         return DIRECTORY.resolve(name + ".txt");
     }
 
-    /** Each member of an answer with its kind, for example {@code replicas.answeredBy[]: String}; those of null are left out. */
+    /** Returns the path and type of each non-null JSON member, such as {@code replicas.answeredBy[]: String}. */
     public static Collection<String> members(JsonObject json) {
         Collection<String> members = new TreeSet<>();
         addMembers("", json, members);

@@ -3,7 +3,7 @@ package io.kvorum.testing;
 import java.util.List;
 import java.util.Random;
 
-/** JSON as somebody else may spell it: with white space anywhere, members twice, escapes, and numbers that no computer has. */
+/** Generates valid but awkward JSON, with arbitrary whitespace, duplicate members, escapes, and numbers that fit no primitive type. */
 public final class RandomJson {
     private static final List<String> NUMBERS = List.of(
             "0", "-0", "1.0", "1.10", "1e400", "-1E-400", "12345678901234567890", "0.1234567890123456789", "7", "1E+2");
@@ -32,14 +32,14 @@ public final class RandomJson {
         this.random = random;
     }
 
-    /** An object, an array, a number, a truth value or null; no string, and no white space around it. */
+    /** Returns a random JSON value of any type except string, without surrounding whitespace. */
     public static String document(Random random) {
         RandomJson some = new RandomJson(random);
         some.value(0, random.nextInt(5));
         return some.json.toString();
     }
 
-    /** White space, or none. */
+    /** Returns random whitespace, which may be empty. */
     public static String space(Random random) {
         return some(random, SPACES);
     }

@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import javax.net.SocketFactory;
 
-/** HTTP/1.1 over a socket, byte by byte as given: what an HTTP client would normalise or refuse arrives as it is. */
+/**
+ * An HTTP/1.1 client on a plain socket. It sends bytes verbatim, so tests can make requests that a real client would normalize or
+ * reject. Headers are passed as alternating names and values.
+ */
 public final class RawHttp implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 20_000;
 
@@ -26,7 +29,7 @@ public final class RawHttp implements AutoCloseable {
         this(port, SocketFactory.getDefault(), null);
     }
 
-    /** @param from an address of loopback, null for any */
+    /** @param from the loopback address to connect from, or null for any */
     public RawHttp(int port, SocketFactory sockets, String from) {
         try {
             socket = sockets.createSocket(
@@ -40,9 +43,9 @@ public final class RawHttp implements AutoCloseable {
     }
 
     /**
-     * An answer; header names in lower case.
+     * An HTTP response. Header names are in lower case.
      *
-     * @param whole whether the body came to its end
+     * @param whole false if a chunked body was truncated, or if only the head was read
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Answer(int status, Map<String, String> headers, byte[] body, boolean whole) {
@@ -59,7 +62,7 @@ public final class RawHttp implements AutoCloseable {
         }
     }
 
-    /** One request on a connection of its own; the target goes out as it is. */
+    /** Sends one request on a new connection, and reads the response. The target is not encoded or normalized. */
     public static Answer send(int port, String method, String target, byte[] body, String... headers) {
         try (RawHttp http = new RawHttp(port)) {
             http.write(request(method, target, body, headers));
@@ -67,7 +70,7 @@ public final class RawHttp implements AutoCloseable {
         }
     }
 
-    /** The bytes of a request; with Content-Length when there is a body and no other length is given. */
+    /** Encodes a request. Adds Content-Length if there is a body and the headers specify no framing. */
     public static byte[] request(String method, String target, byte[] body, String... headers) {
         StringBuilder head = new StringBuilder(method + " " + target + " HTTP/1.1\r\nHost: localhost\r\n");
         boolean hasLength = false;
@@ -105,9 +108,9 @@ public final class RawHttp implements AutoCloseable {
     }
 
     /**
-     * The next answer.
+     * Reads the next response.
      *
-     * @param head whether the answer has no body although it names its length
+     * @param head true if the response has no body despite its Content-Length, as after a HEAD request
      */
     public Answer read(boolean head) {
         Answer begun = readHead();
@@ -118,7 +121,7 @@ public final class RawHttp implements AutoCloseable {
         return chunked ? readChunks(begun) : new Answer(begun.status(), begun.headers(), readLength(begun), true);
     }
 
-    /** The next answer without its body, which comes behind. */
+    /** Reads the status line and headers of the next response, and leaves its body unread. */
     public Answer readHead() {
         try {
             String status = line();
@@ -155,7 +158,7 @@ public final class RawHttp implements AutoCloseable {
         }
     }
 
-    /** The next piece of a chunked body; the last is empty. */
+    /** Reads the next chunk of a chunked body. The final chunk is empty. */
     public byte[] readChunk() {
         try {
             byte[] chunk = in.readNBytes(Integer.parseInt(line(), 16));

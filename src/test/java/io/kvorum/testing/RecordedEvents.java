@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What a coordinator told its listener, one short line each: {@code repaired node3}. */
+/** A {@link ReplicationListener} that records each event as a short string, such as {@code repaired node3}. */
 public final class RecordedEvents implements ReplicationListener {
     private final List<String> events = new ArrayList<>();
 
@@ -85,12 +85,12 @@ public final class RecordedEvents implements ReplicationListener {
         events.add("purge ended " + removed + " " + silent);
     }
 
-    /** All so far, in order. */
+    /** Returns all events so far, oldest first. */
     public List<String> all() {
         return events;
     }
 
-    /** How often this very line came. */
+    /** Returns how often exactly this event was recorded. */
     public long count(String event) {
         return events.stream().filter(event::equals).count();
     }

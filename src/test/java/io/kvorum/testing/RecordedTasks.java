@@ -8,17 +8,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Tasks that remember what they were told. */
+/** A fake of {@link Tasks} that records the progress that background tasks report. */
 public final class RecordedTasks implements Tasks {
     /** All tasks, in the order in which they began. */
     public final List<Recorded> all = new ArrayList<>();
-    /** Gives the permission for each next step. */
+    /** Supplies the future that a task awaits after each step. Replace it to throttle or pause the tasks. */
     public Supplier<Future<Void>> permit = Future::succeededFuture;
 
+    /** The reports of one task. */
     public final class Recorded implements Task {
         public final TaskKind kind;
+
+        /** The progress reported at each step, as a fraction of the whole task. */
         public final List<Double> shares = new ArrayList<>();
+
+        /** The total of the bytes reported. */
         public long bytes;
+
         public int failures;
         public boolean hasEnded;
 

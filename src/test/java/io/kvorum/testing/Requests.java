@@ -8,7 +8,7 @@ import io.kvorum.request.WriteRequest;
 import io.kvorum.version.ContextToken;
 import io.kvorum.version.Value;
 
-/** Requests as clients make them; what is null they do not say. */
+/** Builds read and write requests for tests. A null quorum level or context leaves that option unset. */
 public final class Requests {
     private Requests() {}
 

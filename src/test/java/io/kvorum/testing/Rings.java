@@ -8,14 +8,14 @@ import io.kvorum.ring.RingMembers;
 import java.util.Collection;
 import java.util.List;
 
-/** Rings and their members from bare ids. */
+/** Builds rings and layouts from plain node ids. */
 public final class Rings {
-    /** N, W and R as most clusters have them. */
+    /** The default quorums: N=3, W=2 and R=2. */
     public static final QuorumSpec USUAL = QuorumSpec.majoritiesOf(3);
 
     private Rings() {}
 
-    /** With three replicas of a key. */
+    /** Returns a placement with a replication factor of 3. */
     public static Placement placement(int vnodes) {
         return new Placement(3, vnodes);
     }
@@ -24,7 +24,7 @@ public final class Rings {
         return placement(vnodes).ring(epoch, new RingMembers(List.copyOf(ids)));
     }
 
-    /** The members of the ring, with as many replicas of a key as the quorums say. */
+    /** Returns a layout of the ring's members. The ring is rebuilt if its replication factor differs from the spec's N. */
     public static Layout layout(Ring ring, QuorumSpec spec) {
         Placement placement = new Placement(spec.n(), ring.placement().vnodes());
         return new Layout(

@@ -6,14 +6,14 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** Damage to a file that a running node may have open. */
+/** The ways in which a test can damage a file in place, even while a running node has it open. */
 public enum Rot {
     FLIPPED,
     HALVED,
     EMPTIED,
     DELETED;
 
-    /** Strikes the middle of the content, not counting a log's padding. */
+    /** Damages the file durably. A bit flip or a cut hits the middle of the content, not counting a log's trailing padding. */
     public void strike(FaultyDisk disk, String name) {
         String content = new String(disk.files().get(name), StandardCharsets.ISO_8859_1).stripTrailing();
         int middle = content.length() / 2;

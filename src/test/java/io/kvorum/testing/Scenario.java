@@ -24,17 +24,17 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Plays a script against a simulated cluster. A line is a command, or a command, {@code ->} and what must come of it; what
- * follows {@code #} is for the reader. The commands:
+ * Runs a text script against a {@link SimulatedCluster}. Each line is a command, optionally followed by {@code ->} and its expected
+ * output. A {@code #} starts a comment. The commands are:
  *
  * <pre>
  * cluster node1 node2 node3 n=3 w=2 r=2 [conflicts=siblings] [repair=blocking]
- * key k on node1 node2 node3         k is from now on a key with these replicas, in this order
+ * key k on node1 node2 node3         defines k as a key with this preference list
  * down|up|pause|resume|mute|restart node3
- * cut node1 node2 | node3            nothing passes between the two sides
- * heal                               all of the above is over
- * full|free node3                    its disk
- * skew node3 +1500ms                 its wall clock, by so much from the right time
+ * cut node1 node2 | node3            partitions the network
+ * heal                               removes all of the faults above
+ * full|free node3                    fills or frees the node's disk
+ * skew node3 +1500ms                 sets the offset of the node's wall clock
  * advance 500ms
  * put k v1 at node1 [w=1] [with=c1]  -> ok acked=2 | 503 write_quorum_unavailable
  * delete k at node1 [w=1] [with=c1]  -> ok
@@ -42,20 +42,24 @@ import java.util.regex.Pattern;
  * replica node3 k                    -> v1 | v1 v2 | tombstone | nothing
  * waiting at node1 for node3         -> 1
  * count repaired node3               -> 1
- * agree k                            all replicas of k hold the same
+ * agree k                            asserts that the replicas of k have converged
  * </pre>
  *
- * <p>After {@code ok} or the values the evidence may follow, as much of it as matters: {@code acked=2 by=node1,node2
+ * <p>Any fields of the quorum result may follow {@code ok} or the values: {@code acked=2 by=node1,node2
  * asked=3 strict=false}.
  */
 public final class Scenario {
     private static final Pattern WORDS = Pattern.compile("\\s+");
 
+    /** The real key behind each alias that a {@code key} command has defined. */
     private final Map<String, String> keys = new TreeMap<>();
+
+    /** The contexts that reads have saved with {@code keep=}, by name. */
     private final Map<String, ContextToken> contexts = new TreeMap<>();
+
     private SimulatedCluster cluster;
 
-    /** One command, taken apart: its words, and its {@code name=value} options. */
+    /** A parsed command: its positional words and its {@code name=value} options. */
     private record Command(List<String> words, Map<String, String> options) {
         static Command of(String text) {
             List<String> words = new ArrayList<>();
@@ -75,7 +79,7 @@ public final class Scenario {
             return words.get(index);
         }
 
-        /** The word after this one. */
+        /** Returns the word that follows the marker. */
         String after(String marker) {
             return words.get(words.indexOf(marker) + 1);
         }
@@ -87,10 +91,10 @@ public final class Scenario {
     }
 
     /**
-     * Plays a script.
+     * Runs a script.
      *
-     * @param name what to call it in messages
-     * @throws AssertionError naming the line that did not come true
+     * @param name the script's name, for failure messages
+     * @throws AssertionError if a line fails or its output is not the expected one
      */
     public static void play(String name, List<String> lines) {
         Scenario scenario = new Scenario();
@@ -109,7 +113,7 @@ public final class Scenario {
         try {
             found = run(Command.of(arrow < 0 ? line : line.substring(0, arrow)), expected);
         } catch (RuntimeException e) {
-            throw new AssertionError(where + ": \"" + line + "\" cannot be played: " + e, e);
+            throw new AssertionError(where + ": \"" + line + "\" could not be run: " + e, e);
         }
         if (!found.equals(expected)) {
             throw new AssertionError(where + ": \"" + line + "\" found \"" + found + "\"");
@@ -193,12 +197,12 @@ public final class Scenario {
 
     private static long millis(String text) {
         if (!text.endsWith("ms")) {
-            throw new IllegalArgumentException("a time looks like 500ms");
+            throw new IllegalArgumentException("expected a duration such as 500ms");
         }
         return Long.parseLong(text.substring(0, text.length() - 2));
     }
 
-    /** What the script calls a key; a name without a {@code key} line stands for itself. */
+    /** Resolves a key alias. A name that no {@code key} command has defined is used literally. */
     private String key(String name) {
         return keys.getOrDefault(name, name);
     }
@@ -233,7 +237,7 @@ public final class Scenario {
         return values + quorumResult("answered", read.result().quorumResult(), expected);
     }
 
-    /** Just the facts that the script asks for, in the order in which it does. */
+    /** Formats only those fields of the quorum result that the expected output names, in the same order. */
     private static String quorumResult(String counted, QuorumResult quorumResult, String expected) {
         StringBuilder shown = new StringBuilder();
         for (String name : Command.of(expected).options().keySet()) {
@@ -244,7 +248,7 @@ public final class Scenario {
                         case "asked" -> quorumResult.asked();
                         case "required" -> quorumResult.required();
                         case "strict" -> quorumResult.strict();
-                        default -> throw new IllegalArgumentException("the evidence has no " + name);
+                        default -> throw new IllegalArgumentException("a quorum result has no field " + name);
                     };
             shown.append(' ').append(name).append('=').append(value);
         }

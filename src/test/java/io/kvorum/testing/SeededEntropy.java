@@ -3,7 +3,7 @@ package io.kvorum.testing;
 import io.kvorum.port.Entropy;
 import java.util.Random;
 
-/** Randomness that is the same in every run. */
+/** A deterministic {@link Entropy}: the same seed always produces the same sequence. */
 public final class SeededEntropy implements Entropy {
     private final Random random;
 

@@ -5,8 +5,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 
 /**
- * The seed of a randomised test. It is the same in every run, unless {@code -Dkvorum.seed} names another one or says {@code fresh}, as
- * the profile {@code proof} does.
+ * Supplies the seed of a randomized test. The default is fixed, so runs are reproducible. {@code -Dkvorum.seed} takes another number,
+ * or {@code fresh} for a random seed, which the {@code proof} profile uses.
  */
 public final class Seeds {
     private static final String PROPERTY = "kvorum.seed";
@@ -14,13 +14,13 @@ public final class Seeds {
 
     private Seeds() {}
 
-    /** The seed that a system property asks for. */
+    /** Returns the seed that the given system property selects. */
     public static long of(String property) {
         String given = System.getProperty(property, FIXED);
         return given.equals("fresh") ? ThreadLocalRandom.current().nextLong(1L << 48) : Long.parseLong(given);
     }
 
-    /** The seed of this run, which is also printed. */
+    /** Returns the seed for this run, and prints how to replay it. */
     public static long seed() {
         long seed = of(PROPERTY);
         System.out.println("seed " + seed + " (replay with -D" + PROPERTY + "=" + seed + ")");
@@ -28,10 +28,10 @@ public final class Seeds {
     }
 
     /**
-     * Runs a body for the cases 0..cases-1, each with a generator of its own, so that a case does not depend on how much
-     * randomness the ones before it used.
+     * Runs the body once per case, numbered from 0. Each case gets its own generator, so it does not depend on how many values earlier
+     * cases drew.
      *
-     * @throws AssertionError naming the seed and the case when a body fails
+     * @throws AssertionError if a case fails; the message names the seed and the case
      */
     public static void forEach(int cases, BiConsumer<Random, Integer> body) {
         long seed = seed();

@@ -5,15 +5,14 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Commands of the system that end soon. */
+/** Runs short system commands for test setup and teardown. Unlike {@link Program#run}, it waits even if the thread is interrupted. */
 public final class Shell {
     private Shell() {}
 
     /**
-     * Runs a command and waits for it.
+     * Runs a command, and returns its output.
      *
-     * @return what it printed
-     * @throws IllegalStateException naming the command, its status and its output when the status is not 0
+     * @throws IllegalStateException if the exit status is not 0
      */
     public static String run(String... command) {
         Ended ended = ended(command);
@@ -24,7 +23,7 @@ public final class Shell {
         return ended.output();
     }
 
-    /** Runs a command whose failure means that there was nothing to do. */
+    /** Runs a command and ignores its exit status, as for a cleanup that may have nothing to remove. */
     public static void attempt(String... command) {
         ended(command);
     }
@@ -38,7 +37,7 @@ public final class Shell {
                     .start();
             process.getOutputStream().close();
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            // Not to be interrupted: what a test made must be removed also when its time is over.
+            // Wait uninterruptibly, because cleanup must also finish after a test has timed out.
             int status = process.onExit().join().exitValue();
             return new Ended(status, output.strip());
         } catch (IOException e) {

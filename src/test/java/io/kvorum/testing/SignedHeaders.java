@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
-/** The headers of a node that has a cluster's secret. */
+/** Signs requests with the cluster secret, so that a test can call internal routes as a peer would. */
 public final class SignedHeaders {
     private static final AtomicLong CALLS = new AtomicLong();
 
     private SignedHeaders() {}
 
-    /** These headers and their signature, as names and values in turns. */
+    /** Returns the given headers plus the request's signature, as alternating names and values. */
     public static String[] of(
             String secret, long wallMillis, String method, String target, byte[] body, Map<String, String> headers) {
         SignedCall call = SignedCall.sign(
@@ -27,6 +27,7 @@ public final class SignedHeaders {
         return inTurns(all);
     }
 
+    /** Converts headers to the alternating names and values that {@link Http} and {@link RawHttp} take. */
     public static String[] inTurns(Map<String, String> headers) {
         return headers.entrySet().stream()
                 .flatMap(header -> Stream.of(header.getKey(), header.getValue()))

@@ -20,28 +20,43 @@ import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /**
- * A table in a map, which a flush writes to one file of a {@link FaultyDisk}. So it shares the disk's crashes, lack of room, backups
- * and flipped bits. Like RocksDB, it also flushes by itself, and refuses batches after a flush that found no room.
+ * A simulated {@link Table} that stands in for RocksDB. It keeps its rows in a sorted map, and flushes them to a single file on a
+ * {@link FaultyDisk}, so the disk's power losses, capacity, backups and bit flips affect it too. Like RocksDB, it also flushes
+ * spontaneously, and refuses batches after a flush has run out of space.
  */
 public final class SimTable implements Table {
     private final Disk disk;
     private final String file;
     private final Random random;
+
+    /** Decides whether a read hits the cache. By default, two in three do. */
     private BooleanSupplier isCached;
+
+    /** Decides whether to inject a fault into the current call. */
     private final Predicate<Fault> strikes;
+
     private final NavigableMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
+
+    /** Matches the keys of the rows that cannot be read. */
     private Predicate<byte[]> damaged = key -> false;
+
+    /** Whether the last flush failed, in which case the next batch must retry it first. */
     private boolean isFull;
+
+    /** Simulates a compaction backlog that is large enough for writes to be refused. */
     private boolean isBehind;
+
+    /** Simulates a smaller compaction backlog, at which writes are still accepted. */
     private boolean isLagging;
+
     private long rowsRead;
     private long bytesRead;
     private int compactions;
     private boolean expectsCompaction;
-    /** A few records, so that a few keys are enough for hits and misses. */
+    /** The default holds only a few records, so that a test with few keys sees both hits and misses. */
     private long heapCacheBytes = 1_024;
 
-    /** Faults that come and go. */
+    /** The transient faults that can be injected into a single call. */
     public enum Fault {
         FAILED_READ,
         BEHIND,
@@ -56,7 +71,7 @@ public final class SimTable implements Table {
         this.isCached = () -> random.nextInt(3) > 0;
     }
 
-    /** Decides in place of chance whether a row is in the cache. */
+    /** Replaces the random choice between a cache hit and a miss. */
     public void cacheIf(BooleanSupplier decision) {
         isCached = decision;
     }
@@ -90,7 +105,7 @@ public final class SimTable implements Table {
         return (int) crc.getValue();
     }
 
-    /** See {@link io.kvorum.port.Tables.TableFile}. */
+    /** Passes every undamaged row to the sink, as a {@link io.kvorum.port.Tables.TableFile} does. */
     void readFile(Consumer<Row> sink) {
         rows.forEach((key, value) -> {
             if (!damaged.test(key)) {
@@ -99,7 +114,7 @@ public final class SimTable implements Table {
         });
     }
 
-    /** Reads of these rows fail from now on. */
+    /** Makes reads of the matching rows fail. */
     public void damage(Predicate<byte[]> keys) {
         damaged = keys;
     }

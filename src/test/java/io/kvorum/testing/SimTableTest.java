@@ -3,6 +3,7 @@ package io.kvorum.testing;
 import io.kvorum.port.Tables;
 import java.util.Random;
 
+/** Checks that {@link SimTable} meets the same contract as the real table. */
 class SimTableTest extends TableContract {
     private final FaultyDisk disk = new FaultyDisk();
 

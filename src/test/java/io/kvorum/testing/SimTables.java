@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Predicate;
 
-/** The {@link SimTable}s on a disk, as one process sees them. */
+/** Creates and opens the {@link SimTable}s on a disk. An instance models one process, so a restart needs a new one. */
 public final class SimTables implements Tables {
     private final Disk disk;
     private final Random random;
@@ -22,13 +22,13 @@ public final class SimTables implements Tables {
         this.random = random;
     }
 
-    /** These rows cannot be read in tables that exist already. */
+    /** Makes the matching rows unreadable in existing tables when they are opened. Newly created tables are intact. */
     public SimTables withDamaged(Predicate<byte[]> keys) {
         damaged = keys;
         return this;
     }
 
-    /** This is asked at each call of a table that a fault could strike. */
+    /** Sets the predicate that decides, at each call of a table, whether to inject a fault. */
     public SimTables withFaults(Predicate<SimTable.Fault> faults) {
         strikes = faults;
         return this;
@@ -48,7 +48,7 @@ public final class SimTables implements Tables {
         return List.of(rows -> open(number).readFile(rows));
     }
 
-    /** The table that was opened or created last. */
+    /** Returns the most recently opened or created table. */
     public SimTable latest() {
         return latest;
     }

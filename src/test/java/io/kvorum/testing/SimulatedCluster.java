@@ -25,11 +25,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A whole cluster in one thread, on virtual time and from one seed: real coordinators over simulated storage and a
- * network that fails when it is told to.
+ * A small deterministic cluster for testing coordinators. It runs real {@link Coordinator}s on one thread and on virtual time, over
+ * {@link SimulatedStore}s and a {@link Firewall}. The package {@code sim} simulates complete nodes instead.
  */
 public final class SimulatedCluster {
-    /** How long a request may take, milliseconds. */
+    /** The timeout of every client request. */
     public static final long DEADLINE_MILLIS = 2_000;
 
     private static final long PEER_TIMEOUT_MILLIS = 1_000;
@@ -46,11 +46,13 @@ public final class SimulatedCluster {
     private final Entropy entropy;
     private final Ring ring;
 
-    /** A node: its storage lasts, the rest is made anew when it restarts. */
+    /** One node. Its store survives a restart, whereas its coordinator and hints are recreated. */
     private static final class Node {
         private final SimulatedStore store;
         private HintedHandoff hintedHandoff;
         private Coordinator coordinator;
+
+        /** Counts the node's starts, so that the hinted handoff of an earlier incarnation stops delivering. */
         private int starts;
 
         Node(SimulatedStore store) {
@@ -71,7 +73,7 @@ public final class SimulatedCluster {
         }
     }
 
-    /** The node loses what it had in memory: records to deliver, and what it knew of the others' health. */
+    /** Restarts the node, which loses its in-memory state: its hints and its failure detectors. */
     public void restart(String member) {
         Node node = nodes.get(member);
         int start = ++node.starts;
@@ -94,7 +96,7 @@ public final class SimulatedCluster {
         return firewall;
     }
 
-    /** What all coordinators told of themselves. */
+    /** Returns the events of all coordinators. */
     public RecordedEvents events() {
         return events;
     }
@@ -103,7 +105,7 @@ public final class SimulatedCluster {
         return ring;
     }
 
-    /** The ids of all nodes, sorted. */
+    /** Returns the ids of all nodes, sorted. */
     public List<String> members() {
         return ring.nodes();
     }
@@ -112,7 +114,7 @@ public final class SimulatedCluster {
         return nodes.get(member).store;
     }
 
-    /** Records that wait at one node for another. */
+    /** Returns the number of hints that one node holds for another. */
     public int waiting(String at, String forNode) {
         return nodes.get(at).hintedHandoff.waiting(forNode);
     }
@@ -125,31 +127,31 @@ public final class SimulatedCluster {
         return entropy;
     }
 
-    /** Writes at a node; a null text deletes, a null context or w is left out. */
+    /** Starts a write at the given coordinator. A null text deletes the key, and a null context or quorum level is left unset. */
     public Future<WriteAnswer> write(String at, String key, String text, ContextToken context, QuorumLevel w) {
         Value value = text == null ? null : Value.text(text);
         return coordinator(at).write(Requests.write(key, value, context, w, time.nanosIn(DEADLINE_MILLIS), false));
     }
 
-    /** Reads at a node; a null r is left out. */
+    /** Starts a read at the given coordinator. A null quorum level selects the default. */
     public Future<ReadAnswer> read(String at, String key, QuorumLevel r) {
         return coordinator(at).read(Requests.read(key, r, time.nanosIn(DEADLINE_MILLIS)));
     }
 
-    /** Lets time pass until the request ended, and no longer. */
+    /** Advances virtual time just until the request completes, and returns it. */
     public <T> Future<T> await(Future<T> request) {
         if (!time.runUntil(request::isComplete, 10 * DEADLINE_MILLIS)) {
-            throw new AssertionError("A request did not end long after its deadline");
+            throw new AssertionError("A request was still pending long after its deadline");
         }
         return request;
     }
 
-    /** Lets time pass until nothing is under way, at most so long; returns whether that is so. */
+    /** Advances virtual time until no timer is pending. Returns false if the timeout expires first. */
     public boolean settle(long longestMillis) {
         return time.runUntil(() -> time.timers() == 0, longestMillis);
     }
 
-    /** What every replica of the key holds, by node; the value is null where it never heard of it. */
+    /** Returns each replica's record of the key, by node. A replica that does not have the key maps to null. */
     public Map<String, Record> replicas(String key) {
         Map<String, Record> held = new TreeMap<>();
         for (String owner : ring.preferenceList(key, spec.n()).nodes()) {

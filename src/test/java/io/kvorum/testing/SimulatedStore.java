@@ -15,18 +15,22 @@ import io.kvorum.version.Versioned;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What one node's storage does, in memory: it mints, merges and refuses by the same rules. */
+/** An in-memory model of one node's storage. It creates versions, merges records and refuses writes by the real engine's rules. */
 public final class SimulatedStore {
+    /** The node's name in vector clocks. */
     private final String actor;
+
     private final ConflictPolicy policy;
     private final long maxSkewMillis;
     private final HybridClock time;
     private final Map<String, Record> records = new TreeMap<>();
+
+    /** The counter of the last dot that this node created. */
     private long counter;
+
     private long skewMillis;
     private boolean full;
 
-    /** @param node its id */
     public SimulatedStore(String node, Clock clock, ConflictPolicy policy, long maxSkewMillis) {
         this.actor = node + "@0000000000000001";
         this.policy = policy;
@@ -34,17 +38,16 @@ public final class SimulatedStore {
         this.time = new HybridClock(() -> clock.wallMillis() + skewMillis, maxSkewMillis);
     }
 
-    /** Makes this node's wall clock wrong by so much, in milliseconds. */
+    /** Sets the offset of this node's wall clock from the true time. */
     public void skew(long millis) {
         skewMillis = millis;
     }
 
-    /** Lets the disk be full, or not. */
     public void full(boolean isFull) {
         full = isFull;
     }
 
-    /** What the node holds of the key, null when it never heard of it. */
+    /** Returns the node's record of the key, or null if it has none. */
     public Record get(String key) {
         return records.get(key);
     }

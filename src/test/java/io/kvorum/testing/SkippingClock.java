@@ -3,7 +3,7 @@ package io.kvorum.testing;
 import io.kvorum.port.Clock;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The system's clocks, which a test can move forward together. Thread-safe. */
+/** The system clock plus an offset, with which a test fast-forwards both wall time and monotonic time. Thread-safe. */
 final class SkippingClock implements Clock {
     private final AtomicLong skippedMillis = new AtomicLong();
 

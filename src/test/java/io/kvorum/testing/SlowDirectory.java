@@ -4,11 +4,11 @@ import io.kvorum.json.fast.Utf8;
 import java.util.Collection;
 import java.util.List;
 
-/** What a list with a delimiter shows, worked out from all keys and with none of the code under test. */
+/** A brute-force oracle for listing keys with a delimiter. It shares no listing code with the implementation under test. */
 public final class SlowDirectory {
     private SlowDirectory() {}
 
-    /** The keys and prefixes behind {@code after}, which may be null, in their order. */
+    /** Returns the sorted keys and common prefixes that follow {@code after}, or all of them if that is null. */
     public static List<String> names(Collection<String> keys, String prefix, String delimiter, String after) {
         return keys.stream()
                 .filter(key -> key.startsWith(prefix))
@@ -19,7 +19,7 @@ public final class SlowDirectory {
                 .toList();
     }
 
-    /** The entry that stands for a key with the prefix: its shortest beginning that adds a delimiter, or else the key. */
+    /** Returns the entry under which a key is listed: the key up to and including the first delimiter after the prefix, if any. */
     public static String nameOf(String key, String prefix, String delimiter) {
         for (int end = prefix.length() + delimiter.length(); end < key.length(); end++) {
             if (key.substring(0, end).endsWith(delimiter)) {

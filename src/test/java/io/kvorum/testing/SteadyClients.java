@@ -13,14 +13,16 @@ import java.util.List;
 public final class SteadyClients implements AutoCloseable {
     private static final int CLIENTS = 2;
     private static final int WRITES_OF_A_KEY = 3;
-    /** Leaves the processors to nodes that start. */
+    /** Leaves CPU time for nodes that are starting. */
     private static final Duration THINK_TIME = Duration.ofMillis(50);
 
     private final Load load = new Load(Duration.ofMinutes(1));
     private final LastWrites writes = new LastWrites();
+
+    /** The nodes that receive requests. The list is replaced only while the load is paused. */
     private List<NodeApi> nodes;
 
-    /** @param prefix of every key */
+    /** @param prefix the prefix of every key that the clients write */
     public SteadyClients(String prefix, List<NodeApi> nodes) {
         this.nodes = nodes;
         for (int i = 0; i < CLIENTS; i++) {
@@ -45,17 +47,17 @@ public final class SteadyClients implements AutoCloseable {
         writes.record(key, value, written);
     }
 
-    /** Returns when no request is under way at any other node. */
+    /** Routes all further requests to the given nodes. Waits for the requests in flight first. */
     public void use(List<NodeApi> others) {
         load.whilePaused(() -> nodes = others);
     }
 
-    /** Waits for some more writes and reads; fails if any request has failed so far. */
+    /** Waits until a few more writes and reads have completed. Fails if any request has failed. */
     public void awaitProgress() {
         load.awaitMore("acknowledged writes", writes::acknowledgements, 3 * CLIENTS);
     }
 
-    /** Ends the load, and reads all that was written through this node. */
+    /** Stops the load, and verifies every acknowledged write through the given node. */
     public void assertNothingFailedOrLost(NodeApi node) {
         awaitProgress();
         use(List.of());

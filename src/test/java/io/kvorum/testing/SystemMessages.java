@@ -9,19 +9,19 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 
-/** What the operating system calls a failure, in the language of the user who runs the tests. */
+/** Obtains the operating system's error messages by provoking the errors. They are localized, so tests cannot hard-code them. */
 public final class SystemMessages {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
     private SystemMessages() {}
 
-    /** In English "Address already in use". */
+    /** Returns the localized "Address already in use". */
     public static String addressInUse() {
         return catchThrowableOfType(BindException.class, SystemMessages::listenTwice)
                 .getMessage();
     }
 
-    /** In English "Connection refused". Leaves out the system call, which Java appends on Windows. */
+    /** Returns the localized "Connection refused", without the system call that Java appends on Windows. */
     public static String connectionRefused() {
         return catchThrowableOfType(ConnectException.class, () -> new Socket(LOOPBACK, FreePorts.row(1)).close())
                 .getMessage()

@@ -17,11 +17,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What every {@link Table} promises. */
+/** The contract tests for {@link Table}. They run against RocksDB and {@link SimTable}, so that the two behave alike. */
 public abstract class TableContract {
+    /** A small alphabet for keys, whose signed and unsigned orders differ. */
     private static final byte[] BYTES = {0, 1, 127, -128, -1};
 
-    /** The tables of one directory, as a new process finds them after the last one was killed. */
+    /** Simulates a process crash, and returns the tables of the same directory as the next process finds them. */
     protected abstract Tables restart() throws IOException;
 
     private static byte[] key(Random random) {

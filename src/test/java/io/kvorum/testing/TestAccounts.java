@@ -14,7 +14,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.List;
 
-/** A file of accounts, and the tokens that belong to it. */
+/** Maintains an accounts file for a test, and issues the accounts' tokens. */
 public final class TestAccounts {
     private final Path file;
     private Accounts accounts = Accounts.NONE;
@@ -23,12 +23,12 @@ public final class TestAccounts {
         this.file = file;
     }
 
-    /** What makes a node use the file. */
+    /** Returns the setting that points a node at the file. */
     public String setting() {
         return "access.accountsFile=" + file;
     }
 
-    /** A new account; yields the value of its header {@code Authorization}. */
+    /** Creates an account, and returns the value of its {@code Authorization} header. */
     public String bearer(String name, String... rights) {
         return bearer(name, null, Rights.of(List.of(rights)));
     }
@@ -48,7 +48,7 @@ public final class TestAccounts {
         write(file, AccountsCodec.encode(accounts));
     }
 
-    /** Replaces a file at once, by one that only its owner may read. */
+    /** Atomically replaces a file with one that only its owner can read. */
     public static Path write(Path file, String text) {
         try {
             return Files.move(

@@ -17,20 +17,20 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
-/** A certificate authority for one test, which writes what it signs as PEM files. */
+/** A certificate authority (CA) for one test. It writes the certificates and keys that it issues to PEM files. */
 public final class TestAuthority {
     private final Path directory;
     private final X509Bundle root;
 
-    /** A certificate with its key, and their files. */
+    /** An issued certificate with its private key, and the paths of their files. */
     public record Issued(X509Bundle bundle, Path certificate, Path key) {}
 
-    /** @param directory of its own, which is made */
+    /** @param directory a directory for this CA alone, which is created if necessary */
     public TestAuthority(Path directory) {
         this(directory, builder -> builder);
     }
 
-    /** With whatever the test says of the authority's own certificate. */
+    /** Creates a CA with a customized root certificate. */
     public TestAuthority(Path directory, UnaryOperator<CertificateBuilder> more) {
         this.directory = directory;
         this.root = made(() -> more.apply(valid().subject("CN=Authority " + directory.getFileName()))
@@ -45,17 +45,17 @@ public final class TestAuthority {
                 .notAfter(Instant.now().plus(Duration.ofDays(365)));
     }
 
-    /** The authority's own certificate. */
+    /** Returns the path of the root certificate. */
     public Path file() {
         return directory.resolve("ca.pem");
     }
 
-    /** For the node of this id, on loopback. Asked again, it replaces the files. */
+    /** Issues a node certificate for the loopback address. Another call with the same id replaces the files, like a renewal. */
     public Issued node(String id) {
         return node(id, builder -> builder.addSanDnsName("localhost").addSanIpAddress("127.0.0.1"));
     }
 
-    /** For the node of this id, with the addresses and whatever else the test says. */
+    /** Issues a node certificate. The customizer must add any subject alternative names. */
     public Issued node(String id, UnaryOperator<CertificateBuilder> more) {
         return issue(id, id, builder -> more.apply(builder.addExtendedKeyUsageServerAuth()));
     }
@@ -64,12 +64,12 @@ public final class TestAuthority {
         return issue("client-" + commonName, commonName, builder -> builder);
     }
 
-    /** For a client, unless the test says more. */
+    /** Issues a certificate with the clientAuth usage, and whatever the customizer adds. */
     public Issued issue(String file, String commonName, UnaryOperator<CertificateBuilder> more) {
         return sign(file, commonName, builder -> more.apply(builder.addExtendedKeyUsageClientAuth()));
     }
 
-    /** For a server on loopback, without the usage clientAuth. */
+    /** Issues a server certificate for the loopback address, without the clientAuth usage. */
     public Issued server(String file, String commonName) {
         return sign(file, commonName, builder -> builder.addExtendedKeyUsageServerAuth()
                 .addSanDnsName("localhost")
@@ -85,7 +85,7 @@ public final class TestAuthority {
                 write(file + "-key.pem", bundle.getPrivateKeyPEM()));
     }
 
-    /** What makes a node use the certificate, as {@link Configs#of} takes it. */
+    /** Returns the settings that make a node use the certificate, in the syntax of {@link Configs#of}. */
     public List<String> settings(String mode, Issued node) {
         return List.of(
                 "tls.mode=" + mode,
@@ -94,7 +94,7 @@ public final class TestAuthority {
                 "tls.authoritiesFile=" + file());
     }
 
-    /** For a client that trusts this authority, and shows a certificate unless that is null. */
+    /** Returns a client context that trusts this CA, and presents the given certificate unless it is null. */
     public SSLContext context(Issued own) {
         return made(() -> {
             SSLContext context = SSLContext.getInstance("TLS");
@@ -106,7 +106,7 @@ public final class TestAuthority {
         });
     }
 
-    /** The bundle's own key store is PKCS #12, which hashes its password thousands of times for each access. */
+    /** Uses JKS for speed: the bundle's own PKCS #12 key store hashes its password thousands of times per access. */
     private static KeyManager[] keyManagers(X509Bundle bundle) throws GeneralSecurityException, IOException {
         char[] password = {};
         KeyStore store = KeyStore.getInstance("JKS");
@@ -132,7 +132,10 @@ public final class TestAuthority {
         }
     }
 
-    /** A key manager of the JDK shows only a certificate whose issuer is asked for. This namesake is, but has another key. */
+    /**
+     * Returns a CA with the same name but a different key. Tests of untrusted clients need it, because the JDK presents a client
+     * certificate only if the server asks for its issuer by name.
+     */
     public TestAuthority namesake() {
         return new TestAuthority(directory.resolve("namesake").resolve(directory.getFileName()));
     }

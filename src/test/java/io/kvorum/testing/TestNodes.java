@@ -23,49 +23,58 @@ import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
-/** Whole nodes in this JVM, each with a Vert.x of its own, speaking real HTTP on free ports. Closed in a test's end. */
+/** Runs a cluster of real nodes in the test's JVM. Each node has its own Vert.x instance, and serves HTTP on a free port. */
 public final class TestNodes implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(40);
     private static final Duration SKIP = Duration.ofMillis(400);
 
     private final Path directory;
+
+    /** The clock that all nodes share, and that {@link #fastForwardUntil} advances. */
     private final SkippingClock clock = new SkippingClock();
+
+    /** The port of each node by id. A stopped node keeps its port for a restart. */
     private final Map<String, Integer> ports = new ConcurrentSkipListMap<>();
+
+    /** The running nodes by id. */
     private final Map<String, Node> nodes = new ConcurrentSkipListMap<>();
+
     private final Map<String, Vertx> vertxes = new ConcurrentSkipListMap<>();
     private List<String> timeouts = List.of();
     private List<String> shared = List.of();
     private Function<String, List<String>> own = id -> List.of();
+
+    /** By default these are faster than in production, to keep tests short. */
     private NodeTimers timers = new NodeTimers(100, 50, 400, 0, 4_000, clock);
 
-    /** @param directory where all of them keep their data */
+    /** @param directory the data directory of all nodes */
     public TestNodes(Path directory) {
         this.directory = directory;
     }
 
-    /** Settings that all nodes started from now on share, as {@link Configs#of} takes them, and no earlier ones. */
+    /** Replaces the shared settings for nodes that start from now on. See {@link Configs#of} for the syntax. */
     public TestNodes with(String... settings) {
         shared = List.of(settings);
         return this;
     }
 
-    /** Settings that differ from node to node, by its id. They override the shared ones. */
+    /** Sets a function from a node's id to its own settings, which override the shared ones. */
     public TestNodes withOwn(Function<String, List<String>> settings) {
         own = settings;
         return this;
     }
 
-    /** For tests in which no request should time out, even in a cold JVM on a busy machine. Other settings override these. */
+    /** Raises the timeouts so that no request times out, even in a cold JVM on a busy machine. Other settings override these. */
     public TestNodes withLongTimeouts() {
         timeouts = List.of("quorum.timeoutMs=20000", "quorum.peerTimeoutMs=20000");
         return this;
     }
 
-    /** For tests that stop nodes under load, or depend in another way on the timers of production. */
+    /** Uses the production timers, for tests that depend on them, such as those that stop nodes under load. */
     public TestNodes withDefaultTimers() {
         NodeTimers usual = NodeTimers.DEFAULT;
-        // No warm-up: the compiler of this JVM works for all tests.
+        // Skip the warm-up, because all tests share this JVM's compiled code.
         timers = new NodeTimers(
                 usual.tickMillis(),
                 usual.farewellMillis(),
@@ -76,7 +85,7 @@ public final class TestNodes implements AutoCloseable {
         return this;
     }
 
-    /** Starts nodes {@code node1..node<count>} that know each other. */
+    /** Starts a cluster of {@code node1} to {@code node<count>}, and waits until it is connected and its topology is stable. */
     public void start(int count) {
         for (int i = 1; i <= count; i++) {
             ports.put("node" + i, freshPort());
@@ -92,7 +101,10 @@ public final class TestNodes implements AutoCloseable {
         }
     }
 
-    /** When a new cluster's level has risen, each member describes itself. That changes the member list at some moment. */
+    /**
+     * Whether all members have published the cluster id and agree on the topology. They publish it some time after a new cluster's
+     * level has risen, which would otherwise change the topology in the middle of a test.
+     */
     private boolean membersRest() {
         JsonObject first = topology("node1");
         List<String> clusterIds = first.getJsonArray("members").stream()
@@ -104,7 +116,7 @@ public final class TestNodes implements AutoCloseable {
                 && nodes.keySet().stream().allMatch(id -> topology(id).equals(first));
     }
 
-    /** Nodes share the processors of this JVM, so a large cluster takes longer. */
+    /** Scales the timeout with the size of the cluster, because the nodes share this JVM's CPUs. */
     private ConditionFactory patiently() {
         return Awaitility.await()
                 .atMost(PATIENCE.multipliedBy(Math.max(1, ports.size() / 2 - 1)))
@@ -131,13 +143,13 @@ public final class TestNodes implements AutoCloseable {
         return Http.get(url(id, "/internal/topology")).json();
     }
 
-    /** Starts a node again that was stopped, or for the first time alone. */
+    /** Starts or restarts one node, and waits until all running members reach each other. */
     public void start(String id) {
         startUnmet(id);
         awaitContact();
     }
 
-    /** Starts new nodes at the same moment that know all others, whom nobody has told of them. */
+    /** Starts new nodes concurrently. They list all other nodes as peers, but the running nodes do not list them. */
     public void add(String... ids) {
         for (String id : ids) {
             ports.put(id, freshPort());
@@ -149,14 +161,14 @@ public final class TestNodes implements AutoCloseable {
         starting.forEach(Futures::await);
     }
 
-    /** Starts a node that asks a member to take it in, and waits until it is one. */
+    /** Starts a new node that joins through a seed node, and waits until it is a connected member. */
     public void join(String id, String through) {
         await(joining(id, through));
         awaitMember(id);
         awaitContact();
     }
 
-    /** Waits until all members that run take the node for one of them, and so does the node itself. */
+    /** Waits until the node itself and all running members list it as a member. */
     public void awaitMember(String id) {
         patiently()
                 .until(() -> node(id).memberIds().contains(id)
@@ -165,19 +177,19 @@ public final class TestNodes implements AutoCloseable {
                                 .allMatch(member -> node(member).memberIds().contains(id)));
     }
 
-    /** Begins to start a node that asks a member, which may be down, to take it in. */
+    /** Starts a new node that joins through a seed node, which may be down. Does not wait. */
     public Future<Node> joining(String id, String through) {
         ports.put(id, freshPort());
         return rejoining(id, through);
     }
 
-    /** Starts a node again with the same request to join. */
+    /** Restarts a node with its join setting, and waits until all running members reach each other. */
     public void rejoin(String id, String through) {
         rejoinUnmet(id, through);
         awaitContact();
     }
 
-    /** The same, without a wait until it and the others reach each other. */
+    /** Like {@link #rejoin}, but does not wait until the members reach each other. */
     public void rejoinUnmet(String id, String through) {
         await(rejoining(id, through));
     }
@@ -186,25 +198,25 @@ public final class TestNodes implements AutoCloseable {
         return launch(id, configOf(id, "cluster.peers=", "cluster.join=" + address(through)), false);
     }
 
-    /** Begins to start another process under the id of a node that runs: at an address and on a disk of its own. */
+    /** Starts a second node with the id of a running one, on its own port and data directory. Does not wait. */
     public Future<Node> startTwin(String id, Vertx vertx) {
         return Node.start(
                 vertx, configOf(id, "http.port=" + freshPort(), "node.dataDir=" + directory.resolve("twin")), false);
     }
 
-    /** Starts a node that was stopped with {@code --salvage}. */
+    /** Restarts a stopped node in salvage mode, as {@code --salvage} does. */
     public void salvage(String id) {
         await(launch(id, configOf(id), true));
         awaitContact();
     }
 
-    /** Starts a node and does not wait until it and the others reach each other. */
+    /** Like {@link #start(String)}, but does not wait until the members reach each other. */
     public void startUnmet(String id) {
         ports.computeIfAbsent(id, fresh -> freshPort());
         await(launch(id, configOf(id), false));
     }
 
-    /** Nodes that were not up when another one looked are looked at again within a second; tests begin after that. */
+    /** Waits until all running members reach each other. A peer that was down at the first probe is probed again within a second. */
     private void awaitContact() {
         patiently().until(() -> nodes.keySet().stream().allMatch(this::reachesAllThatRun));
     }
@@ -222,12 +234,12 @@ public final class TestNodes implements AutoCloseable {
         await(vertxes.remove(id).close());
     }
 
-    /** All nodes, which are stopped, get other addresses. */
+    /** Assigns every node a new port. All nodes must be stopped. */
     public void moveAll() {
         ports.replaceAll((id, port) -> freshPort());
     }
 
-    /** Two nodes that are stopped get each other's address in all configurations from now on. */
+    /** Swaps the ports of two stopped nodes in all later configurations. */
     public void changePlaces(String one, String other) {
         ports.put(one, ports.put(other, ports.get(one)));
     }
@@ -236,7 +248,7 @@ public final class TestNodes implements AutoCloseable {
         return nodes.get(id);
     }
 
-    /** The Vert.x that the node lives in, with one event loop. */
+    /** Returns the node's Vert.x instance. */
     public Vertx vertx(String id) {
         return vertxes.get(id);
     }
@@ -269,7 +281,7 @@ public final class TestNodes implements AutoCloseable {
         Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(loops));
         Vertx left = vertxes.put(id, vertx);
         if (left != null) {
-            // By a start that failed.
+            // A failed start left this instance behind.
             await(left.close());
         }
         return Node.start(vertx, config, salvage, loops, timers).map(node -> {
@@ -280,7 +292,7 @@ public final class TestNodes implements AutoCloseable {
         });
     }
 
-    /** Free, and not that of a node that is stopped. */
+    /** Returns a free port that is not reserved for a stopped node. */
     private int freshPort() {
         while (true) {
             int port = FreePorts.some(1).get(0);

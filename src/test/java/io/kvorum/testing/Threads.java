@@ -10,27 +10,23 @@ import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Real threads, for tests of what threads share. A thread that does not end within a minute fails the test. */
+/** Runs concurrency tests on real threads. A thread that does not finish within a minute fails the test. */
 public final class Threads {
     private static final long LONGEST_MILLIS = 60_000;
 
-    /** Processor time after which a tight loop has long been compiled. */
+    /** The CPU time after which the JIT has certainly compiled a tight loop. */
     private static final long COMPILED_NANOS = TimeUnit.MILLISECONDS.toNanos(1_000);
 
     private Threads() {}
 
-    /** What one of several threads does. */
+    /** The code that each thread runs. */
     @FunctionalInterface
     public interface Part {
-        /**
-         * Does it.
-         *
-         * @param number of the thread, from 0
-         */
+        /** Runs on one thread. The argument is that thread's index, starting at 0. */
         void run(int number) throws Exception;
     }
 
-    /** Runs the part on so many threads, which begin at one moment, and waits for all. */
+    /** Runs the body on several threads that a barrier releases together. Waits for all of them, and reports the first failure. */
     public static void together(int threads, Part part) throws InterruptedException {
         CyclicBarrier start = new CyclicBarrier(threads);
         AtomicReference<Throwable> failure = new AtomicReference<>();
@@ -49,11 +45,11 @@ public final class Threads {
     }
 
     /**
-     * Makes sure that a change gets through to a thread that looks for it again and again, as it need not when nothing
-     * publishes it: the compiler may look once and for all.
+     * Asserts that a write becomes visible to a spinning reader. Without safe publication, the JIT may hoist the read out of the loop,
+     * which then never ends.
      *
-     * @param looking a tight loop of its own that ends when it sees the change
-     * @param change made by the calling thread when the loop has been compiled
+     * @param looking a tight loop that returns once it sees the write
+     * @param change the write, which the calling thread makes after the loop has been compiled
      */
     public static void requireSeen(Runnable looking, Runnable change) throws InterruptedException {
         ThreadMXBean times = ManagementFactory.getThreadMXBean();
@@ -66,7 +62,7 @@ public final class Threads {
         rethrow(failure);
     }
 
-    /** Something that may fail. */
+    /** A {@link Runnable} that may throw checked exceptions. */
     private interface Task {
         void run() throws Exception;
     }

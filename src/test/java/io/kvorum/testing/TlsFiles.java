@@ -8,18 +8,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The certificates of one node, read from files when the test says so. */
+/** A fixture for one node's {@link NodeCertificates}. They are reloaded from their files only when the test polls {@link #watch}. */
 public final class TlsFiles {
     public final FileWatch watch = new FileWatch();
     public final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     public final ManualClock clock = new ManualClock();
+
+    /** The renewals that the certificates have reported, oldest first. */
     public final List<String> renewals = new ArrayList<>();
+
     public final NodeCertificates certificates;
 
-    /** @param settings as {@link Configs#of} takes them */
+    /** @param settings the node's settings, in the syntax of {@link Configs#of} */
     public TlsFiles(SslProvider engine, List<String> settings, String... more) {
-        // The JDK checks certificates by the real time. A clock that stands still is no hindrance, for they began a
-        // month ago.
+        // The JDK validates certificates against the real time, so start there. The clock need not advance, because
+        // test certificates are backdated by a month.
         clock.setWallMillis(System.currentTimeMillis());
         certificates = new NodeCertificates(
                 Configs.of(Stream.concat(settings.stream(), Stream.of(more)).toArray(String[]::new)),

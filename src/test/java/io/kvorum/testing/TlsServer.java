@@ -22,10 +22,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 
-/** A server with the connections of a node. It answers with what it knows of the caller, followed by the request's body. */
+/** An echo server with a node's real connection and TLS handling. It responds with the caller's identity, followed by the request body. */
 public final class TlsServer {
     private static final long FOR_EVER = 3_600_000;
+
+    /** The remote address and the reason of each refused handshake. */
     public final List<String> refusals = new CopyOnWriteArrayList<>();
+
     public final AtomicInteger requests = new AtomicInteger();
     public final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final ManualClock clock = new ManualClock();
@@ -72,7 +75,7 @@ public final class TlsServer {
         return server.actualPort();
     }
 
-    /** Open connections stay. */
+    /** Switches the TLS mode, without closing open connections. */
     public void turn(TlsMode other) {
         mode = other;
     }
@@ -81,7 +84,7 @@ public final class TlsServer {
         open.forEach(connection -> Futures.await(connection.close()));
     }
 
-    /** Lets time pass, and one alarm that is due go off. */
+    /** Advances the server's clock, and fires one timer if any is due. Both happen asynchronously on the event loop. */
     public void ringAfter(long millis) {
         loop.runOnContext(now -> {
             clock.advanceMillis(millis);

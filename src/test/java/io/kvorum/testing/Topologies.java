@@ -9,7 +9,7 @@ import io.kvorum.ring.RingMembers;
 import java.util.List;
 import java.util.Map;
 
-/** Member lists before, during and after a move. Each letter of a text is the id of a node. */
+/** Builds topologies before, during and after a move. Node ids are single letters, so {@code "abc"} stands for three nodes. */
 public final class Topologies {
 
     private Topologies() {}
@@ -22,11 +22,12 @@ public final class Topologies {
         return new Member(id, id + ":8080");
     }
 
+    /** Returns the initial topology of a new cluster. */
     public static Topology founded(String members) {
         return Topology.initial(ids(members).stream().map(Topologies::node).toList());
     }
 
-    /** With these nodes joining, each of which expects three copies. */
+    /** Adds nodes that have applied to join, each configured with the default quorums. */
     public static Topology applied(Topology before, String joining) {
         Topology after = before;
         for (String id : ids(joining)) {
@@ -35,11 +36,12 @@ public final class Topologies {
         return after;
     }
 
+    /** Records a requested layout change whose move has not begun. */
     public static Topology wanting(Topology before, LayoutChange change) {
         return before.adopt(before.layout().wanting(change));
     }
 
-    /** During a move to these members, with the quorums that are there. */
+    /** Begins a move to the given members, and keeps the current quorums. */
     public static Topology moving(Topology before, String members) {
         return moving(before, new RingMembers(ids(members)), before.layout().quorum());
     }
@@ -57,10 +59,12 @@ public final class Topologies {
         return before.adopt(before.layout().begun(move, before.layout().wanted()));
     }
 
+    /** Switches to the target layout of the move in progress. */
     public static Topology switched(Topology moving) {
         return moving.adopt(moving.layout().switched(null));
     }
 
+    /** Cancels the move in progress. */
     public static Topology calledOff(Topology moving) {
         return moving.adopt(moving.layout().calledOff());
     }

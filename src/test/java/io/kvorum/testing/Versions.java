@@ -12,16 +12,16 @@ import io.kvorum.version.Versioned;
 import java.util.List;
 import java.util.Map;
 
-/** Records made by hand. */
+/** Builds versioned records with explicit actors and timestamps, without a storage engine. */
 public final class Versions {
     private Versions() {}
 
-    /** The first write of a key, by one actor at one time. */
+    /** Returns the record after the first write of a key. A null text writes a tombstone. */
     public static Record first(String key, String actor, long millis, String textOrNull) {
         return after(Record.of(key, Versioned.empty()), actor, millis, textOrNull);
     }
 
-    /** A write that has seen all that the record holds; a null text is a tombstone. */
+    /** Returns the record after a write that causally follows, and so supersedes, the given one. A null text writes a tombstone. */
     public static Record after(Record seen, String actor, long millis, String textOrNull) {
         Versioned before = seen.versioned();
         Dot dot = new Dot(actor, before.context().get(actor) + 1);
@@ -30,7 +30,7 @@ public final class Versions {
         return Record.of(seen.key(), before.write(dot, timestamp, before.context(), value, ConflictPolicy.SIBLINGS));
     }
 
-    /** The first write of a key, of a value that ends so long after it. */
+    /** Returns the record after the first write of a key with a TTL. */
     public static Record ending(String key, String actor, long millis, String text, long ttlMillis) {
         return Record.of(
                 key,
@@ -44,7 +44,7 @@ public final class Versions {
                                 ConflictPolicy.LWW));
     }
 
-    /** The same record as a later build may write it: each sibling and the key have attributes that this one does not know. */
+    /** Returns the record as a future build might write it, with an unknown attribute on the key and on each sibling. */
     public static Record attributed(Record record, String text) {
         Versioned bare = record.versioned();
         Attributes unknown = Attributes.of(Map.of("unheardOf", text));
@@ -54,19 +54,19 @@ public final class Versions {
         return Record.of(record.key(), Versioned.of(bare.context(), siblings, unknown));
     }
 
-    /** The only value, as text; null when there is none. */
+    /** Returns the first value as text, or null if there is none. */
     public static String text(Versioned versioned) {
         return versioned.values().isEmpty()
                 ? null
                 : versioned.values().get(0).value().asText();
     }
 
-    /** Both writes as siblings, neither of which has seen the other. */
+    /** Merges two records, and keeps concurrent writes as siblings. */
     public static Record beside(Record one, Record other) {
         return Record.of(one.key(), one.versioned().merge(other.versioned(), ConflictPolicy.SIBLINGS));
     }
 
-    /** The join of both under last-write-wins. */
+    /** Merges two records under last write wins. */
     public static Record merged(Record one, Record other) {
         return Record.of(one.key(), one.versioned().merge(other.versioned(), ConflictPolicy.LWW));
     }

@@ -2,7 +2,10 @@ package io.kvorum.testing;
 
 import java.util.function.BooleanSupplier;
 
-/** A clock and the timers on it, moved together, millisecond by millisecond. */
+/**
+ * Drives a {@link ManualClock} and its {@link ManualScheduler} together. Time advances in ticks of one millisecond, and each tick runs
+ * the tasks that are due.
+ */
 public final class VirtualTime {
     private final ManualClock clock = new ManualClock();
     private final ManualScheduler scheduler = new ManualScheduler(clock);
@@ -15,27 +18,27 @@ public final class VirtualTime {
         return scheduler;
     }
 
-    /** The monotonic time so far from now, for deadlines. */
+    /** Returns a deadline the given delay from now, in nanoseconds of the monotonic clock. */
     public long nanosIn(long millis) {
         return clock.nanoTime() + millis * 1_000_000;
     }
 
-    /** Runs what is due, and whatever that makes due. */
+    /** Runs all due tasks, without advancing the clock. */
     public void runDue() {
         while (scheduler.runOne()) {
-            // Each task may have made others that are due at once.
+            // A task may schedule others that are due immediately.
         }
     }
 
-    /** Lets time pass and runs every task at its time. */
+    /** Advances the clock, and runs each task at its due time. */
     public void advance(long millis) {
         runUntil(() -> false, millis);
     }
 
     /**
-     * Lets time pass until the condition holds, at most so long; it is looked at after every task.
+     * Advances the clock until the condition holds. The condition is checked after every task and every tick.
      *
-     * @return whether it holds
+     * @return false if the timeout expired first
      */
     public boolean runUntil(BooleanSupplier condition, long longestMillis) {
         for (long passed = 0; ; passed++) {
@@ -51,7 +54,7 @@ public final class VirtualTime {
         }
     }
 
-    /** Timers that wait: after all work ended, a leak. */
+    /** Returns the number of pending timers. Any that remain after all work has completed are leaks. */
     public int timers() {
         return scheduler.waiting();
     }

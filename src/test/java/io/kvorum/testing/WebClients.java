@@ -27,12 +27,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 
-/** Vert.x Web Client for tests that block. All clients share one Vert.x, which is no node's and ends with the JVM. */
+/** A blocking wrapper around Vert.x Web Client. All clients share one Vert.x instance on daemon threads, separate from any node's. */
 final class WebClients {
     private static final Vertx VERTX = Vertx.vertx(new VertxOptions()
             .setEventLoopPoolSize(1)
             .setUseDaemonThread(true)
-            // Its warnings on a busy machine would stand among the lines that tests expect of a node.
+            // On a busy machine, blocked-thread warnings would pollute the logs that tests assert on.
             .setMaxEventLoopExecuteTime(Long.MAX_VALUE));
 
     private static final Context LOOP = VERTX.getOrCreateContext();
@@ -41,7 +41,7 @@ final class WebClients {
 
     private WebClients() {}
 
-    /** A client with connections of its own, which trusts and shows what the context does. */
+    /** Returns a client with its own connection pool, which takes its trust store and certificate from the context. */
     static WebClient overTls(SSLContext context) {
         WebClientOptions options = new WebClientOptions();
         options.setSslEngineOptions(new GivenContext(context));
@@ -56,26 +56,26 @@ final class WebClients {
         return WebClient.wrap(
                 VERTX.httpClientBuilder()
                         .with(options)
-                        // No thread of a test waits for the connection of another.
+                        // The pool is so large that no test thread waits for a connection.
                         .with(new PoolOptions().setHttp1MaxSize(1_024))
-                        // The request hears of a failure. Without a handler Vert.x would log it too.
+                        // The request reports the failure. Without a handler, Vert.x would also log it.
                         .withConnectHandler(connection -> connection.exceptionHandler(failure -> {}))
                         .build(),
                 options);
     }
 
-    /** A request whose path and query go out as they are spelt. */
+    /** Creates a request whose path and query are sent verbatim. */
     static HttpRequest<Buffer> request(WebClient client, String method, URI url) {
         return client.request(
                 new RequestOptions().setMethod(HttpMethod.valueOf(method)).setAbsoluteURI(url.toASCIIString()));
     }
 
     /**
-     * Sends it once and waits for the whole answer.
+     * Sends the request without retries, and waits for the complete response.
      *
-     * @param body null for none
-     * @throws SocketTimeoutException when patience ran out
-     * @throws IOException what else the network said, for example a {@link java.net.ConnectException}
+     * @param body the body, or null for none
+     * @throws SocketTimeoutException if the timeout expires
+     * @throws IOException on any other network error, such as a {@link java.net.ConnectException}
      */
     static HttpResponse<Buffer> send(HttpRequest<Buffer> request, String body, Duration patience) throws IOException {
         CompletableFuture<HttpResponse<Buffer>> answer = new CompletableFuture<>();
@@ -87,20 +87,21 @@ final class WebClients {
             return answer.get();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof TimeoutException) {
-                throw new SocketTimeoutException("No answer within " + patience);
+                throw new SocketTimeoutException("No response within " + patience);
             }
             throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("Interrupted while waiting for an answer");
+            throw new InterruptedIOException("Interrupted while waiting for a response");
         }
     }
 
-    /** The body in UTF-8, the empty string when there is none. */
+    /** Returns the body decoded as UTF-8, or the empty string if there is none. */
     static String text(HttpResponse<Buffer> response) {
         return response.body() == null ? "" : response.body().toString();
     }
 
+    /** Makes Vert.x use an existing {@link SSLContext}. */
     private static final class GivenContext extends SSLEngineOptions {
         private final SSLContext context;
 
@@ -114,7 +115,7 @@ final class WebClients {
         }
 
         @Override
-        @SuppressWarnings("deprecation") // its successor wants eight arguments, for the same defaults
+        @SuppressWarnings("deprecation") // the replacement takes eight arguments for the same defaults
         public SslContextFactory sslContextFactory() {
             return () -> new JdkSslContext(context, true, ClientAuth.NONE);
         }

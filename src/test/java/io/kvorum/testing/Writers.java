@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A workload for durability. Each client writes to one node without think time, and records every answer. Every fourth write creates a
- * key, and the others overwrite. A client ends when its node refuses connections.
+ * A workload for durability tests. Each client writes to one node without think time, and records every response in {@link LastWrites}.
+ * Every fourth write creates a key, and the others overwrite one. A client stops when its node refuses connections.
  */
 public final class Writers implements AutoCloseable {
     private static final int OVERWRITTEN_KEYS = 8;
@@ -21,7 +21,7 @@ public final class Writers implements AutoCloseable {
     /**
      * Starts {@code perNode} clients for each node.
      *
-     * @param prefix of every key, not used before with these writes
+     * @param prefix the prefix of every key; it must be new to {@code writes}, because each key may have only one writer
      */
     public static Writers start(LastWrites writes, String prefix, int perNode, List<NodeApi> nodes) {
         Writers writers = new Writers(writes);
@@ -45,7 +45,7 @@ public final class Writers implements AutoCloseable {
         load.awaitMore("acknowledged writes", writes::acknowledgements, more);
     }
 
-    /** Returns once all answers are recorded. */
+    /** Stops the clients, and waits until all responses are recorded. */
     @Override
     public void close() {
         load.close();
