@@ -59,7 +59,7 @@ final class Hunt implements AutoCloseable {
     Finding of(Mutant mutant, long[] seeds) throws IOException {
         long started = System.nanoTime();
         Path changed = Files.createTempDirectory(directory, mutant.name());
-        Caught caught = null;
+        Optional<Caught> caught = Optional.empty();
         Check noticed = mutant.caughtBy();
         long seed = 0;
         int tried = 0;
@@ -67,7 +67,7 @@ final class Hunt implements AutoCloseable {
             if (mutant.caughtBy() instanceof Check.TestClass test) {
                 caught = laboratory.test(test.name());
             } else if (mutant.caughtBy() instanceof Check.Seeds known) {
-                while (caught == null && tried < seeds.length) {
+                while (caught.isEmpty() && tried < seeds.length) {
                     seed = seeds[tried++];
                     caught = laboratory.simulate(seed, known.tuned());
                 }
@@ -75,18 +75,17 @@ final class Hunt implements AutoCloseable {
             }
         }
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started);
-        Caught control = caught == null ? null : inRealCode(noticed);
-        return new Finding(mutant, caught, control, seed, tried, millis);
+        Caught control = caught.isEmpty() ? null : inRealCode(noticed);
+        return new Finding(mutant, caught.orElse(null), control, seed, tried, millis);
     }
 
     private Caught inRealCode(Check check) {
         return inRealCode
                 .computeIfAbsent(
                         check,
-                        asked -> Optional.ofNullable(
-                                asked instanceof Check.Seeds seeds
+                        asked -> asked instanceof Check.Seeds seeds
                                         ? real.simulate(seeds.first(), seeds.tuned())
-                                        : real.test(((Check.TestClass) asked).name())))
+                                        : real.test(((Check.TestClass) asked).name()))
                 .orElse(null);
     }
 

@@ -6,6 +6,7 @@ import java.lang.reflect.Method;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.platform.engine.FilterResult;
@@ -76,18 +77,18 @@ final class Laboratory implements AutoCloseable {
         }
     }
 
-    /** Runs one seed; null when it keeps every promise. */
-    Caught simulate(long seed, boolean tuned) {
+    /** Runs one seed, and returns the violation that it finds, if any. */
+    Optional<Caught> simulate(long seed, boolean tuned) {
         try {
             String[] broken = (String[]) simulation.invoke(null, seed, tuned);
-            return broken.length == 0 ? null : new Caught(broken[0], broken[1], 0);
+            return broken.length == 0 ? Optional.empty() : Optional.of(new Caught(broken[0], broken[1], 0));
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("Seed " + seed + " fails in a way that nobody foresaw", e);
         }
     }
 
-    /** Runs a test class, or with {@code Class#method} one of its tests, until a test fails; null when all of them pass. */
-    Caught test(String testClass) {
+    /** Runs a test class, or one test given as {@code Class#method}, and returns the first failure, if any. */
+    Optional<Caught> test(String testClass) {
         String[] name = testClass.split("#", 2);
         LauncherDiscoveryRequest request = LauncherDiscoveryRequestBuilder.request()
                 .selectors(DiscoverySelectors.selectClass(loaded(name[0])))
@@ -101,7 +102,7 @@ final class Laboratory implements AutoCloseable {
         if (failure.tests == 0) {
             throw new IllegalStateException(testClass + " has no tests");
         }
-        return failure.caught;
+        return Optional.ofNullable(failure.caught);
     }
 
     private Class<?> loaded(String name) {

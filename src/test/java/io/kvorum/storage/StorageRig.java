@@ -30,9 +30,12 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** A store on a disk that fails, in one thread, with every promise written down. */
+/**
+ * Runs a real {@link StorageEngine} on a {@link FaultyDisk}, on one thread and on virtual time. It records writes and their outcomes in
+ * a {@link Journal}, against which tests check the recovered state after a crash.
+ */
 public final class StorageRig implements StorageListener {
-    /** Room for a few small batches, and more than a block of the disk. */
+    /** The log's preallocated space: enough for a few small batches, and more than one disk block. */
     private static final int SPACE_BYTES = 600;
 
     private static final MemorySettings UNLIMITED = new MemorySettings(Long.MAX_VALUE, 0, 0);
@@ -43,16 +46,27 @@ public final class StorageRig implements StorageListener {
     public final ManualClock clock = new ManualClock();
     public final ManualScheduler scheduler = new ManualScheduler(clock);
     public final ManualBackground background = new ManualBackground();
+
+    /** The engine's messages for the operator. */
     public final List<String> notices = new ArrayList<>();
+
+    /** The number of records in each group commit. */
     public final List<Integer> batches = new ArrayList<>();
+
     public SimTables tables;
     public StoragePorts ports;
+
+    /** The engine, which is set once it has opened. See {@link #isOpened}. */
     public StorageEngine engine;
+
     Throwable openFailure;
+
+    /** The fatal error that the engine has reported, if any. */
     public Throwable fatal;
+
     public int scrubs;
     public int scrubErrors;
-    /** What becomes of the map's side of a commit, null when all goes well. */
+    /** An error to inject after each group commit, or null to inject none. */
     public Error commitFailure;
 
     private StorageRig(FaultyDisk disk, StorageSettings settings, Journal journal) {
@@ -61,7 +75,7 @@ public final class StorageRig implements StorageListener {
         this.journal = journal;
     }
 
-    /** Small segments and batches, no reserve, one fsync for each commit. */
+    /** Returns the default settings: small segments and batches, no disk reserve, and one fsync per commit. */
     public static StorageSettings settings() {
         return with(FsyncPolicy.ALWAYS, 1 << 20, 0, false);
     }
@@ -106,12 +120,12 @@ public final class StorageRig implements StorageListener {
                 EngineType.MEMORY);
     }
 
-    /** With space for many batches, so that most are written over it. */
+    /** Returns settings that preallocate space for many batches, so that most commits are overwrites. */
     public static StorageSettings roomy() {
         return settings(ConflictPolicy.LWW, FsyncPolicy.ALWAYS, 2_500, 1_500, 0, UNLIMITED, false);
     }
 
-    /** Whose records may take so many bytes of memory, and what waits for the disk so many beside them. */
+    /** Returns settings with memory limits, in bytes, for the records and for the queue of pending writes. */
     public static StorageSettings small(long records, long queue) {
         return with(new MemorySettings(records, queue, 0));
     }
@@ -120,19 +134,19 @@ public final class StorageRig implements StorageListener {
         return settings(ConflictPolicy.LWW, FsyncPolicy.ALWAYS, 1 << 20, SPACE_BYTES, 0, memory, false);
     }
 
-    /** The files of a disk, the log as long as what was written to it. */
+    /** Returns the disk's files without the log's preallocated space. */
     public static Map<String, byte[]> withoutSpace(FaultyDisk disk) {
         Map<String, byte[]> files = new TreeMap<>(disk.files());
         files.replaceAll((name, content) -> StorageParsers.withoutSpace(content));
         return files;
     }
 
-    /** Starts a store and runs until it opened or failed to. */
+    /** Starts an engine, and runs until it has opened or failed to open. */
     public static StorageRig start(FaultyDisk disk, StorageSettings settings, Journal journal) {
         return start(disk, settings, journal, row -> false);
     }
 
-    /** The same where these rows of a table cannot be read. */
+    /** Starts an engine in whose existing tables the matching rows are unreadable. */
     public static StorageRig start(
             FaultyDisk disk, StorageSettings settings, Journal journal, Predicate<byte[]> damaged) {
         StorageRig rig = new StorageRig(disk, settings, journal);
@@ -153,31 +167,46 @@ public final class StorageRig implements StorageListener {
         return start(disk, settings(), new Journal()).opened();
     }
 
-    /** Starts a store on the same disk with the same journal. */
+    /** Starts an engine on the given disk, with the same settings and journal. */
     public StorageRig restart(FaultyDisk next) {
         return start(next, settings, journal);
     }
 
-    /** The same on a disk with these files, one of them with another content. */
+    /** Restarts on a new disk with the given files, after replacing the content of one. */
     public StorageRig restartWith(Map<String, byte[]> files, String name, byte[] content) {
         Map<String, byte[]> changed = new TreeMap<>(files);
         changed.put(name, content);
         return restart(FaultyDisk.holding(changed));
     }
 
+    /** Whether the engine opened successfully. */
+    public boolean isOpened() {
+        return engine != null;
+    }
+
+    public boolean hasFatalError() {
+        return fatal != null;
+    }
+
+    public void assertNoFatalError() {
+        assertThat(fatal).as("the engine's fatal error").isNull();
+    }
+
+    /** Asserts that the engine has opened. */
     public StorageRig opened() {
         assertThat(openFailure).as("what kept the store from opening").isNull();
         assertThat(engine).isNotNull();
         return this;
     }
 
+    /** Asserts that the engine refused to open, and returns the reason. */
     public StorageException refused() {
         assertThat(engine).as("a store that should not have opened").isNull();
         assertThat(openFailure).isInstanceOf(StorageException.class);
         return (StorageException) openFailure;
     }
 
-    /** Runs everything that is due. */
+    /** Runs background work and due timers until none is left. The clock does not advance. */
     public void settle() {
         boolean busy = true;
         while (busy) {
@@ -185,12 +214,12 @@ public final class StorageRig implements StorageListener {
         }
     }
 
-    /** Writes a value that never expires, without waiting and without a note in the journal. */
+    /** Starts a write without a TTL, and does not record it in the journal. */
     public Appended write(String key, Value valueOrNull, ContextToken contextOrNull) {
         return engine.appender().write(key, valueOrNull, contextOrNull, Attributes.NONE, null, Window.ANY);
     }
 
-    /** Writes without waiting. */
+    /** Starts a write and records it in the journal. A null value deletes the key. */
     public Appended append(String key, String value) {
         return append(key, value, null);
     }
@@ -204,7 +233,7 @@ public final class StorageRig implements StorageListener {
         return appended;
     }
 
-    /** What the engine holds of a key, null when it never heard of it. */
+    /** Returns the engine's record of the key, or null if it has none. */
     public Record held(String key) {
         return held(engine, key);
     }
@@ -214,13 +243,13 @@ public final class StorageRig implements StorageListener {
         return found == null ? null : found.record();
     }
 
-    /** Writes over what is held, without waiting. */
+    /** Starts a write with the context of the current record, so that it supersedes all siblings. */
     public Appended appendSeen(String key, String value) {
         Record held = held(key);
         return append(key, value, held == null ? null : ContextToken.of(held.versioned()));
     }
 
-    /** Takes what another replica has, without waiting. */
+    /** Starts to merge a record from another replica. */
     public Appended merge(Record incoming) {
         Appended appended = engine.appender().merge(incoming);
         if (appended.sequence() != 0) {

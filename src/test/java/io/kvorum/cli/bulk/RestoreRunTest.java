@@ -30,27 +30,39 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Restores that are interrupted, against a model of a cluster in which a write in flight may reach a single replica. */
+/**
+ * Tests that an interrupted restore can be resumed. It runs against a fake cluster, in which a write that is in flight when the restore
+ * is killed may be lost, reach a single replica, or reach a quorum.
+ */
 class RestoreRunTest {
     private static final int KEYS = 40_000;
 
-    /** How many of these small entries are in flight at most. Twice as many are in doubt afterwards. */
+    /** The most entries of this size that a restore has in flight. After an interruption, the last two such windows are in doubt. */
     private static final int ROUND = 8_192;
 
     private static final long FIRST_MILLIS = 1_000_000;
+
+    /** The value of every key in the backup, as JSON. */
     private static final String SAVED = "\"saved\"";
+
     private static final List<Item.Entry> BACKUP = IntStream.range(0, KEYS)
             .mapToObj(
                     i -> new Item.Entry(i + 2, key(i), List.of("{\"key\":\"" + key(i) + "\",\"value\":" + SAVED + "}")))
             .toList();
 
+    /** The keys that the restore reported because the backup lacks them or has a different value. */
     private final List<String> otherData = new ArrayList<>();
+
     private Model cluster = new Model(new Random(1));
     private Mode mode = Mode.OVERWRITE;
+
+    /** The bytes that the restore has charged to its rate limiter. */
     private long pacedBytes;
 
+    /** A key's value in the fake cluster. Without a quorum, it is on a single replica, where a read may miss it. */
     private record Held(String value, long timestamp, boolean hasQuorum) {}
 
+    /** Simulates killing the restore command in the middle of a batch. */
     private static final class Killed extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
@@ -59,9 +71,16 @@ class RestoreRunTest {
         final TreeMap<String, Held> keys = new TreeMap<>();
         final Random random;
         Origin origin = Origin.of("kv", "first");
+
+        /** The timestamp of the latest write. */
         long time = FIRST_MILLIS;
+
         long writes;
+
+        /** The write count at which the restore is killed. */
         long killedAtWrite = Long.MAX_VALUE;
+
+        /** The remaining downtime, which elapses while the restore backs off. */
         long downMillis;
 
         Model(Random random) {
@@ -107,7 +126,7 @@ class RestoreRunTest {
             return () -> Collections.nCopies(puts.size(), "{\"status\":200,\"key\":\"\"}");
         }
 
-        /** The majority of a linearizable read either misses a value that has no quorum, or gives it one. */
+        /** Models a linearizable read. If a value is on a single replica, the read either misses it or writes it back to a quorum. */
         private String read(String key) {
             Held held = keys.get(key);
             if (!held.hasQuorum() && random.nextBoolean()) {
@@ -147,6 +166,7 @@ class RestoreRunTest {
         return new RestoreRun(cluster, () -> cluster.origin, Report.IGNORED);
     }
 
+    /** Compares the first keys of the backup with the cluster, and writes those that are missing, different or in doubt. */
     private ImportRun resume(RestoreRun run, int keys) {
         try {
             RestoredEntries restored = run.compare(backup(keys), "", new ManualClock(), Pace.UNLIMITED, otherData::add);
@@ -161,6 +181,7 @@ class RestoreRunTest {
         assertThatThrownBy(() -> resume(begin(), KEYS)).isInstanceOf(Killed.class);
     }
 
+    /** Runs a restore to completion, and asserts that a quorum holds the backup's value of every key. */
     private void finish(int keys) {
         assertThat(resume(begin(), keys).keys()).isEqualTo(keys);
         assertThat(cluster.keys).hasSize(keys);

@@ -14,20 +14,24 @@ import io.vertx.core.Future;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** What a front loop hears when the home loop has stopped before it. */
+/**
+ * During a shutdown, the home loop can stop while a front loop is still handing writes over to it. These tests check the outcome that
+ * such a write reports: "not applied" is correct only if no replica can have received it.
+ */
 class HomeLoopTest {
     private final HomeLoop home = new HomeLoop(new NodeBus(new DesertedBus(), "node1", 1), KvorumConfig.defaults());
     private final PaxosCoordinator rounds = new HomeLoopPaxos(null, home);
 
+    /** A bus with no consumers, as after the home loop has stopped. No message is ever read, so the tests pass null payloads. */
     private static final class DesertedBus implements Bus {
         @Override
         public <A> Future<A> ask(String address, BusMessage<A> question, long timeoutMillis) {
-            return Future.failedFuture(new KvorumException(FailureCode.NOT_READY, "Nobody listens at " + address));
+            return Future.failedFuture(new KvorumException(FailureCode.NOT_READY, "No consumer at " + address));
         }
 
         @Override
         public Registration serve(String address, Function<BusMessage<?>, Future<?>> handler) {
-            throw new UnsupportedOperationException("Nobody answers");
+            throw new UnsupportedOperationException("This bus accepts no consumers");
         }
     }
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checkpoints, recovery, conversion and salvage of a store on disk. */
+/** Tests the disk engine: checkpoints, crash recovery, a full disk, conversion to and from the memory engine, and salvage. */
 class DiskEngineTest {
     private static final StorageSettings ON_DISK = StorageRig.settings().with(EngineType.DISK);
     private static final StorageSettings SALVAGING = StorageRig.salvaging().with(EngineType.DISK);
@@ -47,7 +47,7 @@ class DiskEngineTest {
         return StorageRig.start(on, settings, journal);
     }
 
-    /** Eight keys before a snapshot, and two in the log behind it. */
+    /** Starts an engine with ten keys: k0 to k7 precede a snapshot, and k8 and k9 are in the log after it. */
     private StorageRig filled(StorageSettings settings) {
         StorageRig rig = start(disk, settings).opened();
         for (int i = 0; i < 10; i++) {
@@ -59,6 +59,7 @@ class DiskEngineTest {
         return rig;
     }
 
+    /** Matches the table row of the record k3, which the corruption tests damage. */
     private static boolean isRowOfK3(byte[] row) {
         return Arrays.equals(row, new byte[] {'r', 'k', '3'});
     }
