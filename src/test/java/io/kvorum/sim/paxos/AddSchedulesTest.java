@@ -15,7 +15,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Adds, takes and writes that keep the expiry, move by move. The replicas are a, b and c; x and y coordinate. */
+/**
+ * Scripted interleavings of adds, takes and writes that keep the expiry. The replicas are a, b and c; x and y
+ * coordinate.
+ */
 @Tag("long")
 class AddSchedulesTest {
     private static final long HURRIED_MILLIS = 200;
@@ -40,7 +43,7 @@ class AddSchedulesTest {
         return request.answer().outcome() + " " + request.answer().value();
     }
 
-    /** Keeps the key's turn at x, so that requests wait there. Its round ends when the hold delivers. */
+    /** Stalls an add of 1 at x, so that later requests queue behind it. Its round finishes when the hold delivers. */
     private Hold occupy() {
         Hold writes = script.hold(Calls.WRITES, x, a, b, c);
         script.begin(x, Asked.add(1));
@@ -120,7 +123,7 @@ class AddSchedulesTest {
         assertThat(number()).isEqualTo("16");
     }
 
-    /** The write of x reaches no replica before that of y is done. */
+    /** Holds back the accepts of x until y has completed its write, and returns the request of x. */
     private Pending overtaken(Asked ofX, Asked ofY) {
         Hold writes = script.hold(Calls.WRITES, x, a, b, c);
         Pending request = script.begin(x, ofX);

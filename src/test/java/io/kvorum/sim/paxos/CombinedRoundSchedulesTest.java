@@ -16,7 +16,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Rounds that send both steps as one. The replicas are the home, b and c; x is another coordinator. */
+/**
+ * Paxos rounds that combine prepare and accept in one message. The replicas are the key's home, b and c; x is another
+ * coordinator.
+ */
 @Tag("long")
 class CombinedRoundSchedulesTest {
     private static final Tuning ALWAYS_BUSY = LongStream.range(0, 100)
@@ -42,7 +45,7 @@ class CombinedRoundSchedulesTest {
         first = script.call(home, Asked.create("first"));
     }
 
-    /** The home probes the others during this write, and combines from then on. */
+    /** Makes the write during which the home probes the other replicas. Its later rounds are combined. */
     private Told warmUp() {
         return script.call(home, Asked.after(first, "old").lasting(3_000));
     }

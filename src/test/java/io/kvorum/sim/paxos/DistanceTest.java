@@ -30,8 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * A light load costs only the round trips that {@code operate/scale.md} lists. Calls arrive at random, and all at one
- * node, where they meet most often. All times are simulated.
+ * Checks that under light load a request costs only the round trips that {@code operate/scale.md} lists. Requests
+ * arrive at random times, and all at one node, to maximize contention. All times are simulated.
  */
 class DistanceTest {
     private static final long SECOND = 1_000_000_000;
@@ -91,7 +91,7 @@ class DistanceTest {
                 .isBetween(ROUND_TRIP_NANOS, kind.roundTrips * ROUND_TRIP_NANOS * 5 / 4);
     }
 
-    /** Requires every call to succeed, and returns their durations. */
+    /** Runs the workload, requires every call to succeed, and returns the latencies in nanoseconds. */
     private Map<Kind, List<Long>> load(int seconds, Kind... kinds) {
         Map<Kind, List<Long>> took = new EnumMap<>(Kind.class);
         List<Boolean> outcomes = new ArrayList<>();

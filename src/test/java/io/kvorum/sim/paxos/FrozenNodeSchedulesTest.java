@@ -33,10 +33,13 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Writes while the home of their key is frozen. The replicas are a, which is the home, b and c; x is none. All times are simulated. */
+/**
+ * Writes while their key's home replica is frozen. The replicas are a (the home), b and c; x is not a replica. All
+ * times are simulated.
+ */
 @Tag("long")
 class FrozenNodeSchedulesTest {
-    /** Longer than it takes to suspect a node or to call a key idle, and far shorter than a timeout. */
+    /** Long enough for a node to be suspected or a key to become idle, but far shorter than a timeout. */
     private static final long SOON_MILLIS = 160;
 
     private final Script script = new Script();
@@ -58,7 +61,7 @@ class FrozenNodeSchedulesTest {
         return request.answer();
     }
 
-    /** What the key holds when a has worked off all calls that waited for it. */
+    /** Resumes node a, lets it process its backlog, and reads the key. */
     private String valueAfterThaw() {
         a.resume();
         script.pass(2 * SimSettings.TIMEOUT_MILLIS);
@@ -129,7 +132,7 @@ class FrozenNodeSchedulesTest {
         assertThat(script.readWithout(b).value()).isEqualTo("late");
     }
 
-    /** Lets the time pass in which the silence of a busy key's node is confirmed, and one round. */
+    /** Allows enough time to confirm that a busy key's home is unresponsive, and to run one round. */
     private List<Told> answersWithin250Millis(List<Pending> requests) {
         script.pass(250);
         assertThat(requests).allMatch(Pending::isAnswered);

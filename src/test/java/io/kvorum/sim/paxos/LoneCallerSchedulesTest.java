@@ -28,13 +28,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One caller's requests in an idle cluster. The replicas are the home, b and c; x is none. All times are simulated. */
+/**
+ * Requests of a single client in an idle cluster. The replicas are the key's home, b and c; x is not a replica. All
+ * times are simulated.
+ */
 @Tag("long")
 class LoneCallerSchedulesTest {
     private static final long MILLI = 1_000_000;
-    /** Enough for any request that waits for no timer. */
+    /** Enough for any request that does not wait for a timer. */
     private static final long PROMPT_MILLIS = 40;
-    /** Longer than a home stops combining after it ran out of patience. */
+    /** Longer than the home suspends combined rounds after one took too long. */
     private static final long PAUSED_MILLIS = 1_050;
 
     private final Script script = new Script(Tuning.NONE.asIfLarge());
@@ -42,6 +45,7 @@ class LoneCallerSchedulesTest {
     private final SimNode b = script.replica(1);
     private final SimNode c = script.replica(2);
     private final SimNode x = script.coordinator(0);
+    /** The result of the latest write, whose ETag the next one expects. */
     private Told last;
 
     /** The first write shows the home that all replicas are healthy, and during the second it probes them. */
@@ -51,7 +55,7 @@ class LoneCallerSchedulesTest {
         last = begin(Asked.after(last, "1")).answer();
     }
 
-    /** The fields that the Java client sends with every attempt of a call that begins now. */
+    /** Returns the options that the Java client sends with every attempt of a write that starts now. */
     private RequestOptions newId() {
         script.pass(1);
         HybridTimestamp birth = HybridTimestamp.ofMillis(script.nowMillis());
@@ -68,7 +72,7 @@ class LoneCallerSchedulesTest {
         return script.attemptAsClient(home, asked, first(newId()));
     }
 
-    /** How often the home has to hear from its peers before it answers. */
+    /** Counts the round trips from the home to its peers until the write succeeds. */
     private int roundTrips(Supplier<Pending> request) {
         Hold votes = script.hold(Calls.VOTES, home, b, c);
         Pending pending = request.get();
@@ -235,7 +239,8 @@ class LoneCallerSchedulesTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void home_whose_disk_hangs_delays_one_write(boolean afterItsPromise) {
-        // A node waits for its disk when its incarnation advances, which is due now and then not for three seconds.
+        // A node waits for its disk when its incarnation advances. Let that happen now; the next time is three seconds
+        // later.
         script.pass(2_000);
         if (afterItsPromise) {
             Hold steps = script.hold(Calls.COMBINED, home, b, c);

@@ -20,7 +20,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** No round may preempt one of a node of 0.5.0, whose write has no id. The test sends that node's messages. All times are simulated. */
+/**
+ * A node of version 0.5.0 writes without ids, so its Paxos rounds must not be preempted. The tests play that node by
+ * sending its messages. All times are simulated.
+ */
 @Tag("long")
 class OlderNodeSchedulesTest {
     private final Script script = new Script(Tuning.NONE, "{\"cluster\":{\"maxLevel\":6}}");

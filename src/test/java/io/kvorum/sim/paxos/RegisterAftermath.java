@@ -17,10 +17,14 @@ import io.kvorum.version.Expiry;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Predicate;
 
-/** What must be true of the keys of a {@link RegisterLoad} once the cluster is whole again. */
+/**
+ * The final checks of a {@link RegisterLoad}, made after all faults have healed. Each register's history must be
+ * linearizable, its replicas must converge, and it must accept reads and conditional writes again.
+ */
 public final class RegisterAftermath {
     private static final long SECOND = 1_000_000_000L;
 
@@ -41,13 +45,13 @@ public final class RegisterAftermath {
     /**
      * Checks the final state of all registers.
      *
-     * @param awaitsPurge whether to wait until nothing is left of the keys that have no lasting value
-     * @throws Violation for the first broken promise
+     * @param awaitsPurge whether deleted and expired keys must also be purged
+     * @throws Violation for the first invariant that does not hold
      */
     public void judge(boolean awaitsPurge) {
         LostVotes lost = cluster.lostVotes();
         boolean confirms = lost.mayNeedConfirmation() && !members.stream().allMatch(SimNode::votes);
-        // With the confirmation the operator accepts that loss. Until then no answer may show it.
+        // An operator who confirms the members accepts the loss of writes, so the checked history ends there.
         boolean endsEarly = confirms && lost.mayHaveLostWrites();
         if (endsEarly) {
             registers.judge(cluster.coverage());
@@ -55,15 +59,15 @@ public final class RegisterAftermath {
         if (confirms) {
             confirm();
         }
-        Register silent = firstThatStays(register -> !call(register, Asked.READ).isDefinite());
+        Optional<Register> silent = firstThatStays(register -> !call(register, Asked.READ).isDefinite());
         if (!endsEarly) {
             registers.judge(cluster.coverage());
         }
-        if (silent != null) {
+        if (silent.isPresent()) {
             throw new Violation(
-                    Promise.SERVES_AGAIN, "No linearizable read of " + silent.key() + " is answered: " + voting());
+                    Promise.SERVES_AGAIN, "No linearizable read of " + silent.get().key() + " is answered: " + voting());
         }
-        if (firstThatStays(any -> !members.stream().allMatch(SimNode::votes)) != null) {
+        if (firstThatStays(any -> !members.stream().allMatch(SimNode::votes)).isPresent()) {
             throw new Violation(Promise.SERVES_AGAIN, "Not all members vote: " + voting());
         }
         requireAlike();
@@ -101,29 +105,30 @@ public final class RegisterAftermath {
         return told[0];
     }
 
-    /** The first key that is still so when the cluster has had its time; null when there is none. */
-    private Register firstThatStays(Predicate<Register> wrong) {
+    /** Polls each register until it is no longer failing, and returns the first that still fails at the deadline. */
+    private Optional<Register> firstThatStays(Predicate<Register> wrong) {
         long end = cluster.time().nowNanos() + FaultPlayer.RECOVERS_WITHIN;
         for (Register register : registers.all()) {
             while (wrong.test(register)) {
                 if (cluster.time().nowNanos() > end) {
-                    return register;
+                    return Optional.of(register);
                 }
                 cluster.time().run(SECOND);
             }
         }
-        return null;
+        return Optional.empty();
     }
 
     /**
-     * One read of all replicas brings them together, whatever they have promised. A read of fewer may be a look, which leaves the dot of a
-     * round that lost in the context of one replica.
+     * Checks that one read with {@code r=all} makes the replicas converge, whatever they have promised. A smaller
+     * quorum is not enough: that read may skip the Paxos round, and leave the dot of a losing proposal in one replica's
+     * context.
      */
     private void requireAlike() {
         registers.all().stream().filter(this::differs).forEach(register -> client.readAll(anyMember(), register.key()));
-        Register apart = firstThatStays(this::differs);
-        if (apart != null) {
-            throw new Violation(Promise.REPLICAS_AGREE, "The replicas of " + apart.key() + " hold " + held(apart));
+        Optional<Register> apart = firstThatStays(this::differs);
+        if (apart.isPresent()) {
+            throw new Violation(Promise.REPLICAS_AGREE, "The replicas of " + apart.get().key() + " hold " + held(apart.get()));
         }
     }
 
@@ -135,12 +140,12 @@ public final class RegisterAftermath {
         if (cluster.settings().keepSeconds() == 0) {
             return;
         }
-        Register left = firstThatStays(register -> held(register).stream()
+        Optional<Register> left = firstThatStays(register -> held(register).stream()
                 .anyMatch(state -> !state.isEmpty()
                         && state.values().stream().allMatch(value -> value.expiresMillis() != Expiry.NEVER_MILLIS)));
-        if (left != null) {
+        if (left.isPresent()) {
             throw new Violation(
-                    Promise.SERVES_AGAIN, "Nothing of " + left.key() + " lasts, and this stays: " + held(left));
+                    Promise.SERVES_AGAIN, "Nothing of " + left.get().key() + " lasts, and this stays: " + held(left.get()));
         }
     }
 
@@ -150,7 +155,7 @@ public final class RegisterAftermath {
                 .toList();
     }
 
-    /** The value may end between two calls, so it can take three to learn the ETag and write. */
+    /** Allows three attempts: the first learns the ETag, and the value may expire before the second. */
     private void requireWritable(Register register) {
         Told told = Told.ABSENT;
         for (int i = 0; i < 3 && told.isDefinite() && !told.isWritten(); i++) {

@@ -34,7 +34,10 @@ import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Makes the calls of a {@link Register} at simulated nodes, and puts their answers in the words of the checks. */
+/**
+ * Runs {@link Register} operations on simulated nodes, and translates the responses into the results that the
+ * linearizability checker expects.
+ */
 public final class RegisterClient {
     private final SimCluster cluster;
     private final SimClient client;
@@ -45,15 +48,15 @@ public final class RegisterClient {
     }
 
     /**
-     * Makes one call with the default timeout.
+     * Sends one operation with the default timeout.
      *
-     * @param here whether this very node runs the rounds, as it does when it cannot reach the one at which they queue
+     * @param here whether this node must run the Paxos round itself, as it does when it cannot forward the request
      */
     public void call(SimNode node, String key, Asked asked, boolean here, Consumer<Told> answered) {
         call(node, key, asked, here, SimSettings.TIMEOUT_MILLIS, answered);
     }
 
-    /** @param writeMillis the timeout, if it is a write */
+    /** Sends one operation. The timeout applies to writes; reads always use the default. */
     void call(SimNode node, String key, Asked asked, boolean here, long writeMillis, Consumer<Told> answered) {
         cluster.log(() -> key + " at " + node.id() + ": " + asked);
         Consumer<Told> logged = told -> {
@@ -70,7 +73,7 @@ public final class RegisterClient {
         }
     }
 
-    /** Begins a read with {@code r=all}, for the sake of its repair. */
+    /** Starts a read with {@code r=all} to trigger read repair, and ignores the response. */
     void readAll(SimNode node, String key) {
         if (cluster.moves() != null && cluster.moves().avoidsAll()) {
             return;
@@ -81,13 +84,13 @@ public final class RegisterClient {
                 answer -> {});
     }
 
-    /** See {@link SimClient#repeatingWrites}. */
+    /** Enables write ids and retries, as {@link SimClient#repeatingWrites} describes. */
     RegisterClient repeatingWrites() {
         client.repeatingWrites();
         return this;
     }
 
-    /** Sends one attempt of a write with these fields. */
+    /** Sends one attempt of a write with extra options, such as its id. */
     void attempt(SimNode node, String key, Asked asked, RequestOptions fields, boolean here, Consumer<Told> answered) {
         WriteRequest request = write(key, asked, here, client.deadline());
         send(node, asked, request.withOptions(request.options().and(fields)), answered);
@@ -132,7 +135,7 @@ public final class RegisterClient {
         return answer.succeeded() ? meaning.apply(answer.result()) : failed(answer.cause());
     }
 
-    /** A plain read is linearizable once it has met a promise. */
+    /** A plain GET is linearizable only on a reserved key. On other keys it tells the checker nothing. */
     private static Told shown(Asked asked, Versioned state) {
         if (asked.verb() == Asked.Verb.GET && !state.isReserved()) {
             return Told.NOTHING;

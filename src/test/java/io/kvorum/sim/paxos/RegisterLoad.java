@@ -11,18 +11,21 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Clients of conditional writes in a simulation. A round takes a millisecond or two, so calls at random times would hardly ever meet
- * each other or a fault. They come in bursts on one key instead, and some bursts come right before each fault.
+ * The workload of conditional writes, which records a history of each {@link Register} for the linearizability checker.
+ *
+ * <p>A Paxos round takes a millisecond or two, so operations at random times would rarely overlap with each other or
+ * with a fault. They are sent in bursts on one key instead, and some bursts are scheduled just before each fault.
  */
 public final class RegisterLoad {
     private static final long MILLI = 1_000_000;
     private static final int BURSTS = 700;
     private static final int BURSTS_AT_A_FAULT = 3;
     private static final int LARGEST_BURST = 4;
+    /** The operations of a burst start within this interval. */
     private static final long BURST_NANOS = 2 * MILLI;
-    /** Nodes count whole milliseconds. */
+    /** The checker's tolerance for expiry times when all clocks are right. Nodes count whole milliseconds. */
     private static final long MIN_SLACK_MILLIS = 2;
-    /** A node that goes by the time of the others knows it no better than a ping can tell. */
+    /** The tolerance when a node takes the time from its peers, which is only as precise as a ping's round trip. */
     private static final long ROUND_TRIP_MILLIS = 200;
 
     private final SimCluster cluster;
@@ -30,6 +33,7 @@ public final class RegisterLoad {
     private final Random random;
     private final RegisterClient client;
     private final Registers registers;
+    /** The number of scheduled tasks and operations in flight. */
     private int unfinished;
 
     public RegisterLoad(SimCluster cluster, List<Fault> faults, Random random) {
@@ -42,7 +46,7 @@ public final class RegisterLoad {
                 random);
     }
 
-    /** For a caller that times each {@link #burst} itself. */
+    /** Creates a workload for a caller that schedules each {@link #burst} itself. */
     public RegisterLoad(SimCluster cluster, boolean wrongClocks, Random random) {
         this(cluster, List.of(), wrongClocks, random);
     }
@@ -66,7 +70,9 @@ public final class RegisterLoad {
         return registers;
     }
 
-    /** To be called at the moment from which the times of the faults count. */
+    /**
+     * Schedules all bursts. Call this when the fault schedule starts, because its times are relative to that moment.
+     */
     public void begin(long lengthMillis) {
         cluster.lostVotes().watch();
         for (int i = 0; i < BURSTS; i++) {
@@ -91,7 +97,7 @@ public final class RegisterLoad {
         });
     }
 
-    /** A few calls of one key at nearly the same moment. */
+    /** Schedules a few nearly simultaneous operations on one register. */
     public void burst() {
         Register register = registers.any(random);
         for (int i = random.nextInt(LARGEST_BURST); i >= 0; i--) {
@@ -123,7 +129,7 @@ public final class RegisterLoad {
         });
     }
 
-    /** Whether W replicas that acknowledge a write without a round need not meet the majority of a round. */
+    /** Whether a Paxos majority may fail to overlap with the W replicas that acknowledged a plain write. */
     private boolean mayMissPlainWrites() {
         return cluster.quorums().stream().anyMatch(spec -> spec.w() + spec.majority() <= spec.n())
                 || cluster.nodes().stream()

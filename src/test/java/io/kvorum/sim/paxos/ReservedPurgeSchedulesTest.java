@@ -30,11 +30,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How reserved keys are purged soon after their end, and what must not follow from it. The replicas are a, b and c. */
+/**
+ * Reserved keys are purged soon after they are deleted or expire, and delayed messages must not resurrect them. The
+ * replicas are a, b and c; x and y coordinate.
+ */
 @Tag("long")
 class ReservedPurgeSchedulesTest {
     private static final long WALK_MILLIS = 10_000;
-    /** Within this time an unused key is gone, and the purge of old tombstones has not come to it yet. */
+    /** Long enough to purge an unused reserved key, but too short to purge an ordinary tombstone. */
     private static final long PURGED_MILLIS = UNUSED_MILLIS + WALK_MILLIS + 2_000;
 
     private Script script;
@@ -65,7 +68,7 @@ class ReservedPurgeSchedulesTest {
         }
     }
 
-    /** Yields the record that the lock had while it was held. */
+    /** Returns the lock's record from the time when it was held. */
     private Record takeAndReleaseLock() {
         Told taken = script.call(x, Asked.create("holder"));
         Record held = a.held(Script.KEY);
@@ -73,6 +76,7 @@ class ReservedPurgeSchedulesTest {
         return held;
     }
 
+    /** Returns whether the node removed the key, as a list of one, or null if it refused the floor. */
     private List<Boolean> askToPurge(SimNode node, long floorMillis) {
         return script.answer(
                 node,
@@ -158,7 +162,7 @@ class ReservedPurgeSchedulesTest {
 
     @Test
     void replica_that_missed_the_release_is_repaired_so_that_the_key_can_go() {
-        // Nodes compare their records once, soon after they start.
+        // Wait out the anti-entropy run that follows startup.
         script.pass(2 * WALK_MILLIS);
         Told taken = script.call(x, Asked.create("holder"));
         script.hold(Calls.ALL, y, c);
@@ -229,7 +233,7 @@ class ReservedPurgeSchedulesTest {
         Record held = takeAndReleaseLock();
         assertPurgedWithin(PURGED_MILLIS);
 
-        assertThat(script.copyLate(c, held).code()).isEqualTo(FailureCode.KEY_RESERVED);
+        assertThat(script.copyLate(c, held).orElseThrow().code()).isEqualTo(FailureCode.KEY_RESERVED);
 
         assertAbsent();
     }
@@ -251,7 +255,7 @@ class ReservedPurgeSchedulesTest {
 
     @Test
     void write_is_not_tried_again_once_the_key_that_showed_its_outcome_may_be_purged() {
-        // Its clock is so slow that the replicas accept a floor above its round at once.
+        // The clock of x is so far behind that the replicas immediately accept a promise floor above its ballot.
         x.clock().skew(-2 * SimSettings.TIMEOUT_MILLIS);
         Hold writes = script.hold(Calls.WRITES, x, a, b, c);
         Script.Pending creator = script.begin(x, Asked.create("x"));
@@ -283,7 +287,8 @@ class ReservedPurgeSchedulesTest {
     void key_stays_as_long_as_any_tombstone_when_a_round_has_completed_a_plain_write() {
         Hold missed = script.hold(Calls.ALL, x, a);
         Told first = script.call(x, Asked.create("x"));
-        // The round hears only replicas that refused the write, so only the request knows that plain copies were sent.
+        // The round reaches only replicas that refused the plain write, so only the request knows that it was
+        // replicated.
         Hold copies = script.hold(Calls.COPIES, a, b, c);
         Script.Pending sent = script.begin(a, Asked.put("plain"));
         script.hold(Calls.ALL, y, a);
@@ -328,7 +333,7 @@ class ReservedPurgeSchedulesTest {
         members.leave(1, 3);
         members.awaitVoters(1, 2);
         assertThat(members.delete(1, MemberScript.KEY)).isEqualTo("deleted");
-        // The others ask a silent node for its key ranges for some five minutes, and purge nothing meanwhile.
+        // The others keep requesting key ranges from the dead node for about five minutes, and purge nothing meanwhile.
         members.pass(360_000);
         assertThat(members.node(1).held(MemberScript.KEY)).isNull();
 

@@ -28,7 +28,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Twins and late attempts of writes with an id. The replicas are a, which is the home, b and c; x and y are other nodes. */
+/**
+ * Retries, duplicates and delayed attempts of writes with an id. The replicas are a (the key's home), b and c; x and y
+ * are not replicas.
+ */
 @Tag("long")
 class RetrySchedulesTest {
     private static final long WINDOW_MILLIS = 100;

@@ -22,11 +22,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The orders of events for which the rules of rounds exist, move by move. The replicas are a, b and c; x and y coordinate. */
+/**
+ * The interleavings that the rules of the Paxos protocol guard against, scripted step by step. The replicas are a, b
+ * and c; x and y coordinate.
+ */
 @Tag("medium")
 class RoundSchedulesTest {
     private static final long KEEP_MILLIS = SimSettings.SHORT_KEEP_SECONDS * 1_000L;
-    /** So long a key that only rounds have touched is kept. */
+    /** How long a key without a value is kept if only Paxos rounds have touched it. */
     static final long UNUSED_MILLIS = SimSettings.TIMEOUT_MILLIS + 2 * SimSettings.MAX_SKEW_MILLIS;
 
     private Script script;
@@ -46,7 +49,7 @@ class RoundSchedulesTest {
         y = script.coordinator(1);
     }
 
-    /** A create of the key between its two steps. */
+    /** A create that has its promises, and whose accepts are held. */
     private record Creator(Pending request, Hold writes) {
         Told finish() {
             writes.release();
@@ -187,7 +190,12 @@ class RoundSchedulesTest {
         assertStands("x");
     }
 
-    /** The round finds nothing on b and c, one move after a has minted a plain write. Its record is that of a released node. */
+    /**
+     * Prepares a create on b and c, which are still empty, one step after node a has stored a plain write. That write
+     * has no attributes, like those of older releases.
+     *
+     * @param millisLater the ballot's offset from the plain write's timestamp: -1, 0 or 1
+     */
     private Creator reserveBesidePlainWrite(int millisLater) {
         x.clock().skew(millisLater - Script.MOVE_MILLIS);
         script.hold(Calls.ALL, x, a);
@@ -249,7 +257,7 @@ class RoundSchedulesTest {
         assertComparisonMends();
     }
 
-    /** Nodes compare their records ten seconds after they start. */
+    /** Waits for anti-entropy, which first runs ten seconds after startup. */
     private void assertComparisonMends() {
         x.kill();
         assertThat(script.states()).hasSize(2);
@@ -286,7 +294,7 @@ class RoundSchedulesTest {
         assertOneWinner(first.finish(), second.answer());
     }
 
-    /** Leaves a promise on all replicas, and nothing else of the round. */
+    /** Leaves a promise on all replicas, but no accepted value. */
     private void abandonRound(SimNode coordinator) {
         createHeldAt(coordinator, "abandoned", a, b, c);
         script.hold(Calls.ALL, coordinator, a, b, c);

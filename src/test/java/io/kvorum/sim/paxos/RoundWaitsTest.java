@@ -13,7 +13,7 @@ import io.kvorum.sim.cluster.SimNode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the log of slow requests is told of writes that go by rounds. */
+/** Checks which waits the slow request log attributes to writes that use Paxos. */
 @Tag("medium")
 class RoundWaitsTest {
     private static final long SLOW_NANOS = 100_000_000;

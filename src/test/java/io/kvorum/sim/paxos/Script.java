@@ -1,5 +1,6 @@
 package io.kvorum.sim.paxos;
 
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.BusMessage;
@@ -31,16 +32,21 @@ import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 
 /**
- * A simulated cluster in which a test decides which call about one key arrives when. Three nodes are the key's replicas. Three others
- * coordinate, so that every step of their rounds crosses the network. {@code -Dscript.log=true} prints all that happens.
+ * A simulated cluster in which a test decides when each Paxos message for one key is delivered.
+ *
+ * <p>Three nodes are the key's replicas. The other three coordinate, so that every phase of their rounds crosses the
+ * network and can be held back. {@code -Dscript.log=true} prints every event.
  */
 public final class Script {
-    /** So much time passes with each move: enough for all that is not held, and too little for a timeout. */
+    /**
+     * The time that passes with each step of a test: enough to deliver all calls that are not held, but too little for
+     * a timeout.
+     */
     static final long MOVE_MILLIS = 20;
 
     static final String KEY = Registers.PREFIX;
     private static final int NODES = 6;
-    /** After so long new nodes have told each other all about themselves. */
+    /** The time that new nodes need to exchange their initial state. */
     private static final long INTRODUCED_MILLIS = 2_000;
 
     private static final long MILLI = 1_000_000;
@@ -49,25 +55,28 @@ public final class Script {
     private final RegisterClient client;
     private final List<SimNode> replicas;
     private final List<SimNode> others;
+    /** The active holds, oldest first. */
     private final List<Hold> holds = new ArrayList<>();
 
-    /** Kinds of calls between nodes. */
+    /** The kinds of calls between nodes that a test can hold, recognized by their path and a fragment of their body. */
     enum Calls {
-        /** Looks, and the first step of a round. */
+        /** Paxos prepares, and the queries with which a linearizable read tries to avoid a round. */
         LOOKS_AND_PROMISES("/internal/vote", "\nnull\n"),
-        /** The second step of a round. */
+        /** Paxos accepts. */
         WRITES("/internal/vote", "\"siblings\""),
-        /** Combined steps, and the probes for them. */
+        /** Combined prepare-and-accept messages, and the probes for whether a replica supports them. */
         COMBINED("/internal/vote", "\"after"),
-        /** Plain writes, redelivery and repair. */
+        /** Plain writes, hinted handoff and repair. */
         COPIES("/internal/replicate", ""),
         /** Plain reads. */
         FETCHES("/internal/fetch", ""),
-        /** The second step of the purge. */
+        /** The removal phase of a tombstone purge. */
         REMOVALS("/internal/purge", ""),
-        /** The second step of the purge of reserved keys. */
+        /** The removal phase of a purge of reserved keys. */
         RESERVED_REMOVALS("/internal/purge-reserved", "\"remove\":true"),
+        /** All Paxos messages. */
         VOTES("/internal/vote", ""),
+        /** All Paxos messages and all replication. */
         ALL("/internal/(vote|replicate)", "");
 
         private final String path;
@@ -83,7 +92,7 @@ public final class Script {
         }
     }
 
-    /** Keeps calls on their way until the test lets them go. */
+    /** Holds matching calls back in the network until the test delivers them. */
     final class Hold {
         private final BiPredicate<String, Wire.Call> applies;
         private final List<Runnable> waiting = new ArrayList<>();
@@ -96,34 +105,36 @@ public final class Script {
             return waiting.isEmpty();
         }
 
-        /** Those that wait arrive, and later ones are held again. */
+        /** Delivers the calls held so far, and keeps holding later ones. */
         void deliver() {
             waiting.forEach(Runnable::run);
             waiting.clear();
             pass(MOVE_MILLIS);
         }
 
+        /** Delivers the held calls, and removes the hold. */
         void release() {
             holds.remove(this);
             deliver();
         }
     }
 
-    /** A client's request. */
+    /** A client request that may still be in flight. */
     final class Pending {
+        /** Null while the request is in flight. */
         private Told told;
 
         boolean isAnswered() {
             return told != null;
         }
 
-        /** Lets time pass until the answer is there. */
+        /** Runs the simulation until the request completes. */
         Told answer() {
             until("an answer", () -> told != null);
             return told;
         }
 
-        /** The same, but at most a millisecond passes after the answer, which must come within so many. */
+        /** Requires the request to complete within the limit, and stops at most a millisecond after it does. */
         Told answerWithin(long millis) {
             for (int passed = 0; told == null && passed < millis; passed++) {
                 pass(1);
@@ -141,7 +152,7 @@ public final class Script {
         this(tuning, "{}");
     }
 
-    /** Starts the nodes with these further settings, in JSON. */
+    /** Starts the nodes with extra settings, given as JSON. */
     Script(Tuning tuning, String settings) {
         cluster = new SimCluster(
                 SimSettings.of(NODES).purging(),
@@ -172,18 +183,18 @@ public final class Script {
         return replicas.get(number);
     }
 
-    /** One of two nodes that hold nothing of the key. The third is kept for {@link #readWithout}. */
+    /** Returns non-replica 0 or 1. The third non-replica is reserved for {@link #readWithout}. */
     SimNode coordinator(int number) {
         return others.get(number + 1);
     }
 
-    /** No call of any kind passes between the two from now on. */
+    /** Partitions two nodes from each other, in both directions. */
     void cut(SimNode one, SimNode other) {
         cluster.network().link(one.id(), other.id()).cut = true;
         cluster.network().link(other.id(), one.id()).cut = true;
     }
 
-    /** Of several holds that apply to a call, the oldest gets it. */
+    /** Starts holding calls between these nodes. If several holds match a call, the oldest takes it. */
     Hold hold(Calls calls, SimNode from, SimNode... to) {
         return hold((sender, call) -> sender.equals(from.id())
                 && List.of(to).contains(cluster.nodeAt(call.address()))
@@ -200,7 +211,7 @@ public final class Script {
         return hold;
     }
 
-    /** Lets a request get as far as it can. */
+    /** Sends a request that the coordinator must run itself, and runs the simulation for one step. */
     Pending begin(SimNode coordinator, Asked asked) {
         return begin(coordinator, asked, SimSettings.TIMEOUT_MILLIS);
     }
@@ -209,7 +220,9 @@ public final class Script {
         return begin(coordinator, asked, true, timeoutMillis);
     }
 
-    /** The same for a request that may go to the key's home, as those of clients do. */
+    /**
+     * Like {@link #begin(SimNode, Asked, long)}, but the coordinator may forward the request to the key's home replica.
+     */
     Pending beginAsClient(SimNode coordinator, Asked asked, long timeoutMillis) {
         return begin(coordinator, asked, false, timeoutMillis);
     }
@@ -221,12 +234,15 @@ public final class Script {
         return pending;
     }
 
-    /** The cluster's time, as a client learns it. */
+    /** Returns the cluster's time, as reported to clients. */
     long nowMillis() {
         return others.get(0).process().clock().fastestMillis();
     }
 
-    /** Lets one attempt of a write with an id get as far as it can. */
+    /**
+     * Sends one attempt of a write with an id, which the coordinator must run itself, and runs the simulation for one
+     * step.
+     */
     Pending attempt(SimNode coordinator, Asked asked, RequestOptions fields) {
         Pending pending = new Pending();
         client.attempt(coordinator, KEY, asked, fields, true, told -> pending.told = told);
@@ -234,7 +250,7 @@ public final class Script {
         return pending;
     }
 
-    /** Sends an attempt as a client does, and lets no time pass. */
+    /** Sends one attempt that the coordinator may forward, without advancing time. */
     Pending attemptAsClient(SimNode coordinator, Asked asked, RequestOptions fields) {
         Pending pending = new Pending();
         client.attempt(coordinator, KEY, asked, fields, false, told -> pending.told = told);
@@ -245,7 +261,7 @@ public final class Script {
         return begin(coordinator, asked).answer();
     }
 
-    /** A linearizable read that the two other replicas answer. */
+    /** Reads the key linearizably from the majority that excludes this replica. */
     Told readWithout(SimNode replica) {
         Hold late = hold(Calls.ALL, others.get(0), replica);
         Told told = call(others.get(0), Asked.READ);
@@ -254,35 +270,35 @@ public final class Script {
         return told;
     }
 
-    /** One replica's record comes to another as it does when key ranges are handed over. */
+    /** Copies one replica's record to another, as a range transfer does. */
     void handOver(SimNode from, SimNode to) {
         to.process().request(new StorageMessages.Receive(List.of(from.held(KEY))), SimSettings.TIMEOUT_MILLIS);
         pass(MOVE_MILLIS);
     }
 
-    /** Brings a replica a step of a round that was on its way for any length of time. */
+    /** Delivers an accept that was delayed for an arbitrary time, and returns the replica's vote. */
     Vote deliverLate(SimNode to, Record written) {
         return answer(to, new StorageMessages.StoreVotes(List.of(new Accept("", written)), Long.MAX_VALUE))
                 .get(0);
     }
 
-    /** The same for a copy, as a hint or a repair; yields why it is refused, or null. */
-    KvorumException copyLate(SimNode to, Record copy) {
-        return answer(to, new StorageMessages.Merge(List.of(copy))).failures().get(0);
+    /** Delivers a delayed hint or repair, and returns the replica's refusal, if any. */
+    Optional<KvorumException> copyLate(SimNode to, Record copy) {
+        return Optional.ofNullable(answer(to, new StorageMessages.Merge(List.of(copy))).failures().get(0));
     }
 
+    /** Sends a message to a node, and waits for its response, which must be a success. */
     <A> A answer(SimNode node, BusMessage<A> question) {
         Future<A> answer = node.process().request(question, SimSettings.TIMEOUT_MILLIS);
         until("an answer", answer::isComplete);
-        assertThat(answer.cause()).isNull();
-        return answer.result();
+        return assertSucceeded(answer);
     }
 
     public Versioned held(SimNode replica) {
         return replica.state(KEY);
     }
 
-    /** What the replicas hold, each state once. */
+    /** Returns the distinct states of the replicas. There is only one once they have converged. */
     List<Versioned> states() {
         return replicas.stream().map(this::held).distinct().toList();
     }
@@ -293,6 +309,7 @@ public final class Script {
         pass(MOVE_MILLIS);
     }
 
+    /** Returns how often a coverage event has occurred. */
     long times(String event) {
         return cluster.coverage().times(event);
     }
