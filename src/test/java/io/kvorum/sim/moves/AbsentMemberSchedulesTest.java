@@ -27,15 +27,15 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Changes of the members while some members are dead, and what these find when they return. */
+/** Membership changes while some members are dead, and how those members catch up when they return. */
 @Tag("long")
 class AbsentMemberSchedulesTest {
-    /** By then pings have shown who is down. */
+    /** The time that pings need to detect that a node is down. */
     private static final long NOTICED_MILLIS = 2_000;
-    /** By then a move would have begun without the dead. */
+    /** After this time a move no longer waits for dead members before it begins. */
     private static final long OVERDUE_MILLIS = 7_000;
 
-    /** The calls of anti-entropy. */
+    /** Matches anti-entropy calls. */
     private static final String REPAIR = ".* \\S*digests";
 
     private static MoveTraffic trafficBeside(MoveScript script, int... dead) {

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Three nodes in three zones found a cluster while their JVMs are cold: they start apart, pause often, and have slow calls and disks.
- * {@code -Dfounding.seeds=N -Dfounding.from=S} runs other seeds.
+ * Three nodes in three zones form a cluster while their JVMs are cold: they start at different times, pause often, and
+ * have slow links and disks. {@code -Dfounding.seeds=N -Dfounding.from=S} runs other seeds.
  */
 @Tag("long")
 class ColdFoundingTest {
@@ -55,7 +55,7 @@ class ColdFoundingTest {
             time = cluster.time();
         }
 
-        /** Returns the seed and the nodes' states if the cluster does not settle in time. */
+        /** Runs the seed, and describes the nodes' states if the cluster does not become stable in time. */
         Optional<String> failure() {
             cluster.tune(Tuning.draw(seed).withAmpleMemory());
             int apartMillis = oneOf(1, 50, 300, 1_500, 8_000);

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Node 4 discards a copy of many pages after its move was called off. Only it has these records, as if they were purged. */
+/**
+ * After its move is aborted, node 4 discards many pages of copied records. No other node has these records, as if they
+ * had been purged.
+ */
 @Tag("long")
 class JoinerResetSchedulesTest {
     private static final int RECORDS = 300;

@@ -11,6 +11,9 @@ import io.kvorum.version.Versioned;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests what the history checker requires of reads after a simulated later build has written directly to the replicas.
+ */
 @Tag("medium")
 class LaterWritesTest {
     private final MoveScript script = MoveScript.of(3);

@@ -20,12 +20,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** Disturbs moves at the moments that a {@link MoveScenario} has drawn. Takes no disk and no member that the quorums cannot spare. */
+/**
+ * Injects the disruptions that a {@link MoveScenario} has planned, each when a move reaches the phase that triggers it.
+ * It never destroys more disks or removes more members than the quorums tolerate.
+ */
 final class MoveBlows {
     private static final List<Long> LATENCY_NANOS = List.of(0L, 0L, 0L, 2_000_000L, 2_000_000L, 30_000_000L);
     private static final int LONGEST_MILLIS = 5_000;
     private static final int REBOOT_MILLIS = 65_000;
-    /** By then the members have noticed that one is down. */
+    /** The time that members need to detect that a peer is down. */
     private static final long NOTICED_NANOS = 1_100_000_000L;
 
     private final SimCluster cluster;
@@ -33,14 +36,19 @@ final class MoveBlows {
     private final MoveOperator operator;
     private final FaultPlayer player;
     private final Random random;
+    /** Whether a single reboot is the run's only disruption, so that nothing else can abort a move. */
     private final boolean hasOnlyOneReboot;
     private final List<Aimed> waiting = new ArrayList<>();
+    /** How often each phase has occurred since the disruptions were armed. */
     private final Map<Moment, Integer> passed = new EnumMap<>(Moment.class);
-    /** Disks and members that were taken since all members last had their keys and votes. */
+    /** The number of disks wiped and members removed since the cluster last recovered fully. */
     private int losses;
 
+    /** The number of reboots in progress. */
     private int rebooting;
+    /** Whether {@code cluster confirm} was sent since the cluster last recovered fully. */
     private boolean isConfirming;
+    /** Set by the final healing. Disruptions that are still scheduled then do nothing. */
     private boolean over;
 
     MoveBlows(SimCluster cluster, MoveScenario scenario, MoveOperator operator, Random random) {
@@ -52,7 +60,10 @@ final class MoveBlows {
         this.random = random;
     }
 
-    /** In half of all runs each link gets a latency of its own, so that some nodes hear of each step well after the others. That is no fault. */
+    /**
+     * In half of all runs, gives each link a random latency, so that some nodes learn of each phase of a move well
+     * after the others. This does not count as a fault.
+     */
     void spreadLatencies() {
         if (random.nextBoolean()) {
             return;
@@ -65,21 +76,25 @@ final class MoveBlows {
         }
     }
 
-    /** Replaces the blows that wait for their moment. */
+    /** Arms these disruptions in place of the previous ones. */
     void aim(List<Aimed> blows) {
         waiting.clear();
         waiting.addAll(blows);
         passed.clear();
     }
 
-    /** All members have their keys and votes again. */
+    /** Records that all members have their keys and can vote again, which allows further losses. */
     void recovered() {
         losses = 0;
         isConfirming = false;
         cluster.lostVotes().restored();
     }
 
-    /** @param firstOrNull the node that knows of the moment before all others */
+    /**
+     * Schedules the disruptions that this phase triggers.
+     *
+     * @param firstOrNull the node that reached the phase first, which is the preferred victim
+     */
     void reached(Moment moment, SimNode firstOrNull) {
         int before = passed.merge(moment, 1, Integer::sum) - 1;
         for (Aimed aimed : waiting) {
@@ -93,7 +108,7 @@ final class MoveBlows {
     void mendAll() {
         over = true;
         player.mendAll();
-        // The player takes a later node with an empty disk for one that never ran.
+        // Healing skips spare nodes with an empty disk, because they look as if they had never started.
         cluster.nodes().stream().filter(SimNode::wasStarted).forEach(SimNode::start);
     }
 
@@ -120,7 +135,10 @@ final class MoveBlows {
         }
     }
 
-    /** Takes a joining node, or else the given one, down for longer than a minute. */
+    /**
+     * Takes the given node or a joining one down for over a minute. If nothing else disrupts the run, checks that the
+     * move waits for it.
+     */
     private void reboot(Fault.Kind kind, SimNode otherwise) {
         Move move = moves.newest().layout().next();
         SimNode victim = move == null || move.joining().isEmpty() || random.nextBoolean()
@@ -145,7 +163,7 @@ final class MoveBlows {
         });
     }
 
-    /** Whether the layout that the running move leads to serves all requests while any one node is down. */
+    /** Whether the move's target layout keeps all its quorums while any one node is down. */
     private boolean servesWithoutOne(Move move) {
         List<QuorumSpec> quorums = moves.quorums();
         QuorumSpec next = quorums.get(quorums.size() - 1);
@@ -156,12 +174,16 @@ final class MoveBlows {
         return rebooting > 0;
     }
 
-    /** Under a confirmed list each voter receives from all others, so none can be spared until they have. */
+    /**
+     * Runs {@code cluster confirm}. Each voter then copies from all the others, so no node may be lost until they have
+     * finished.
+     */
     private void confirm(SimNode asked) {
         isConfirming = true;
         operator.ask(asked, new CoordinatorMessages.Confirm(), done -> countIf(done, "members confirmed"));
     }
 
+    /** Returns a random duration, biased towards short ones. */
     private long anyMillis() {
         return 100 + (long) (Math.pow(random.nextDouble(), 2) * LONGEST_MILLIS);
     }
@@ -179,7 +201,7 @@ final class MoveBlows {
         }
     }
 
-    /** Whether each acknowledged write has a copy, and each key a majority, without this node. */
+    /** Whether every acknowledged write keeps a copy, and every key a majority, without this node. */
     private boolean canSpare(SimNode node) {
         Topology topology = moves.newest();
         List<QuorumSpec> quorums = moves.quorums();
@@ -198,7 +220,10 @@ final class MoveBlows {
         }
     }
 
-    /** A lone member is the only voter until others have heard of its switch, and has the only copy that counts. */
+    /**
+     * Whether the cluster grew from a single member, and no other running node knows of the switch yet. Until one does,
+     * that member is the only voter and has the only authoritative copy.
+     */
     private boolean aloneKnowsItsElection(SimNode victim) {
         Move last = moves.newest().layout().last();
         return last != null

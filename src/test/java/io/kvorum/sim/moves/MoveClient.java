@@ -18,7 +18,10 @@ import io.vertx.core.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** A client's requests to the nodes of a {@link MoveScript}. Those that wait yield the answer as text, or the failure's code and detail. */
+/**
+ * Sends client requests to the nodes of a {@link MoveScript}; {@code at} is the number of the node. Methods that return
+ * a string wait for the response, and return it as text, or the failure as {@code code: detail}.
+ */
 public record MoveClient(MoveScript script) {
     static final String WRITTEN = "written";
     static final String ABSENT = "absent";
@@ -32,7 +35,7 @@ public record MoveClient(MoveScript script) {
     private static final long TIMEOUT_MILLIS = 1_000;
     private static final int LISTED = 1_000;
 
-    /** The values, sorted and joined by a plus. */
+    /** Formats the values in sorted order, as in {@code a+b}, or returns {@link #ABSENT}. */
     static String text(Versioned state) {
         return state.values().isEmpty()
                 ? ABSENT
@@ -62,19 +65,19 @@ public record MoveClient(MoveScript script) {
         return script.outcome(read(at, key, options));
     }
 
-    /** All keys, joined by commas. */
+    /** Lists all keys, joined by commas. */
     String keys(int at) {
         return script.outcome(list(at, ""));
     }
 
-    /** @param value null for a delete */
+    /** Starts a write, or a delete if the value is null. */
     Future<WriteAnswer> write(int at, String key, String value, RequestOptions options) {
         WriteRequest request =
                 Requests.write(key, value == null ? null : Value.text(value), options, deadline(), false);
         return ask(at, new CoordinatorMessages.Write(request));
     }
 
-    /** Adds 1, which takes a round, and yields the sum. */
+    /** Starts an increment, which takes a Paxos round. The result is the new sum. */
     Future<String> add(int at, String key) {
         WriteRequest request =
                 WriteRequest.patch(key, RequestOptions.NONE.with(RequestFields.ADD, 1L), deadline());
@@ -93,7 +96,7 @@ public record MoveClient(MoveScript script) {
                 .map(page -> page.entries().stream().map(ListEntry::key).collect(Collectors.joining(",")));
     }
 
-    /** Waits a little longer than the deadline, to hear the node's own verdict. */
+    /** Times out slightly after the request's deadline, so that the node's own failure arrives first. */
     private <A> Future<A> ask(int at, BusMessage<A> question) {
         return script.ask(at, question, TIMEOUT_MILLIS + 100);
     }

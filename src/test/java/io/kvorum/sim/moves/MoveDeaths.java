@@ -16,15 +16,19 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 
-/** Kills members for good, and knows which changes remain possible beside them. Each key always keeps its quorums. */
+/**
+ * Keeps members down across several moves, and works out which layout changes remain possible without them. Every key
+ * always keeps its quorums.
+ */
 final class MoveDeaths {
     private static final long MILLI = 1_000_000;
-    /** By then the members have noticed who is down, and who is back. */
+    /** The time that members need to detect that a peer is down or back. */
     private static final long NOTICED_NANOS = 2_500 * MILLI;
 
     private final SimCluster cluster;
     private final MoveHistory moves;
     private final Random random;
+    /** The ids of the dead nodes, including those that have since been removed from the cluster. */
     private final List<String> dead = new ArrayList<>();
 
     MoveDeaths(SimCluster cluster, Random random) {
@@ -41,7 +45,7 @@ final class MoveDeaths {
         return dead.stream().filter(moves.newest()::isMember).toList();
     }
 
-    /** Kills a whole zone if the quorums allow that, and otherwise one member. No client may be calling. */
+    /** Kills a whole zone if the quorums allow that, and otherwise one member. The workload must be paused. */
     void strike() {
         List<String> members = moves.newest().memberIds();
         String victim = members.get(random.nextInt(members.size()));
@@ -62,7 +66,7 @@ final class MoveDeaths {
         cluster.time().run(NOTICED_NANOS);
     }
 
-    /** Starts the dead members on their files. Clients call them again once they serve. */
+    /** Restarts the dead members with their data. Clients use them again once they serve requests. */
     void revive() {
         List<SimNode> members = deadMembers().stream().map(cluster::node).toList();
         members.forEach(SimNode::start);
@@ -72,7 +76,7 @@ final class MoveDeaths {
         cluster.coverage().add("dead member returned", members.size());
     }
 
-    /** Lets all dead nodes count as usual ones again, for the end of the run. */
+    /** Stops treating any node as dead, before the final healing. */
     void forget() {
         dead.clear();
     }
@@ -81,7 +85,7 @@ final class MoveDeaths {
         return cluster.nodes().indexOf(cluster.node(id)) % MoveScenario.ZONES;
     }
 
-    /** Up to two running members that can leave in either order. */
+    /** Returns up to two running members that can leave in either order. */
     List<String> spareMembers() {
         List<String> candidates = new ArrayList<>(moves.newest().memberIds());
         candidates.removeAll(dead);
@@ -102,7 +106,7 @@ final class MoveDeaths {
                 .toList();
     }
 
-    /** Whether these members are enough, and most of them and of each key's replicas are alive. */
+    /** Whether there are at least N members, and a majority of them and of each key's replicas is alive. */
     private boolean serves(List<String> members) {
         Topology topology = moves.newest();
         QuorumSpec spec = moves.quorums().get(0);

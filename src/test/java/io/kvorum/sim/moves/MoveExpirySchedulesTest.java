@@ -23,10 +23,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Values that expire during a long move from the members 1, 2, 3 to 1, 2, 4. They give up their bytes, and keep their records. */
+/**
+ * Values that expire during a long move from members 1, 2, 3 to 1, 2, 4. Their bytes are freed, but their records
+ * remain.
+ */
 @Tag("long")
 class MoveExpirySchedulesTest {
-    /** By then every node has swept a value that had a few seconds left. */
+    /** Long enough for every node to sweep a value with a TTL of a few seconds. */
     private static final long SWEPT_MILLIS = 45_000;
 
     private static final int ROOM_BYTES = 40_000;
@@ -43,7 +46,7 @@ class MoveExpirySchedulesTest {
         script.found();
     }
 
-    /** Begins the move, whose copy waits until the test drops no more calls. */
+    /** Begins the move, whose transfers stall until the test stops dropping them. */
     private void beginMove() {
         script.wish(1, 2, 4);
         script.drop(COPY);
@@ -55,7 +58,7 @@ class MoveExpirySchedulesTest {
         return options.with(RequestFields.TTL, Expiry.after(3_000));
     }
 
-    /** Writes twice as many bytes as there is room for, at a pace that leaves the sweeps time. */
+    /** Writes twice the capacity, slowly enough for the sweeps to keep up. */
     private void writeSessionsThroughMove(RequestOptions options) {
         beginMove();
         int sessions = 2 * ROOM_BYTES / SESSION.length();

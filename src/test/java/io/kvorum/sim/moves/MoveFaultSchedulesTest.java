@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Crashes, cuts and cancels at each stage of a move from the members 1, 2, 3 to 1, 2, 4. Node 1 proposes its lists. */
+/** Crashes, partitions and cancels at each stage of a move from members 1, 2, 3 to 1, 2, 4. Node 1 is the proposer. */
 @Tag("medium")
 class MoveFaultSchedulesTest {
-    /** Long enough for calls to time out, and for the other voters to elect. */
+    /** Long enough for calls to time out, and for the other voters to hold an election. */
     private static final long OUTAGE_MILLIS = 1_200;
 
     private static final String TOO_LATE =
@@ -87,7 +87,7 @@ class MoveFaultSchedulesTest {
     @Test
     void minority_of_the_voters_does_not_switch_while_the_majority_cancels() {
         moveUntil(Stage.BEGUN);
-        // Only node 1 hears that the copy is done.
+        // Only node 1 learns that the transfer is done.
         script.drop("4>[23] voters|[23]>4 voters");
         script.copyButHoldSwitch();
         script.drop(cutAround("14"));

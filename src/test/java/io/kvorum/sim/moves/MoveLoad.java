@@ -13,16 +13,20 @@ import io.kvorum.version.ConflictPolicy;
 import java.util.List;
 import java.util.Random;
 
-/** The clients in a simulation of moves. A calm move takes milliseconds, so most calls come in bursts at its moments. */
+/**
+ * The client workload in a simulation of moves. A move without faults takes only milliseconds, so most requests are
+ * sent in bursts at each of its phases, on top of a slow background load.
+ */
 public final class MoveLoad {
     private static final long MILLI = 1_000_000;
     private static final long LONGEST_PAUSE_NANOS = 500 * MILLI;
-    /** So many times longer are the pauses while the operator waits for a purge. */
+    /** The factor by which the background load slows down while the run waits for a purge or a reboot. */
     private static final int IDLE_FACTOR = 10;
 
     private static final int CALLS_OF_A_BURST = 6;
     private static final long MIN_GAP_NANOS = 2 * MILLI;
     private static final int MAX_BURSTS = 40;
+    /** The followers connect within this time. */
     private static final int FOLLOWERS_COME_MILLIS = 1_000;
     private static final long WATCH_BYTES = 1 << 20;
 
@@ -36,8 +40,11 @@ public final class MoveLoad {
 
     private long lastBurstNanos;
     private int bursts;
+    /** The number of plain requests that are scheduled or in flight. */
     private int unfinished;
+    /** Whether a listing is in flight. Only one runs at a time. */
     private boolean isListing;
+    /** Whether the background load is slowed down by {@link #IDLE_FACTOR}. */
     private boolean isIdle;
     private boolean isPaused;
     private boolean over;
@@ -60,17 +67,17 @@ public final class MoveLoad {
                 : null;
     }
 
-    /** Null when nobody writes conditionally. */
+    /** Returns the workload of conditional writes, or null if the scenario has none. */
     public RegisterLoad registers() {
         return registers;
     }
 
-    /** Null when nobody follows keys. */
+    /** Returns the watch workload, or null if the scenario has none. */
     public WatchLoad watches() {
         return watches;
     }
 
-    /** Writes each rarely used key, so that every move has something to copy, and then calls until {@link #end}. */
+    /** Writes every cold key, so that each move has data to copy, and then sends requests until {@link #end}. */
     void begin() {
         for (int i = 0; i < cluster.settings().coldKeys(); i++) {
             unfinished++;
@@ -93,7 +100,7 @@ public final class MoveLoad {
         });
     }
 
-    /** Deletes half of the rarely used keys, and then calls so seldom that most of their tombstones are purged. */
+    /** Deletes about half of the cold keys, and slows down so much that most of their tombstones can be purged. */
     void idle() {
         isIdle = true;
         for (int i = 0; i < cluster.settings().coldKeys(); i++) {
@@ -103,7 +110,7 @@ public final class MoveLoad {
         }
     }
 
-    /** Reads each rarely used key from one replica, which must have a write that all replicas once acknowledged. */
+    /** Reads every cold key with {@code r=1}, which must see any write that all replicas acknowledged. */
     void readRareKeysFromOne() {
         for (int i = 0; i < cluster.settings().coldKeys(); i++) {
             unfinished++;
@@ -120,6 +127,7 @@ public final class MoveLoad {
         client.replace(cluster.anyCalled(random), key, textOrNull, result -> unfinished--);
     }
 
+    /** Schedules a few requests, unless the last burst was too recent or the run has used up its bursts. */
     void burst() {
         long now = cluster.time().nowNanos();
         if (over || bursts == MAX_BURSTS || now - lastBurstNanos < MIN_GAP_NANOS) {
@@ -136,7 +144,7 @@ public final class MoveLoad {
         }
     }
 
-    /** While paused, the clients begin no calls. */
+    /** While paused, the workload starts no requests. */
     void pause(boolean paused) {
         isPaused = paused;
     }
@@ -159,7 +167,7 @@ public final class MoveLoad {
         }
     }
 
-    /** Begins no more calls. */
+    /** Stops sending requests. Those in flight still complete. */
     void end() {
         over = true;
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What an operator or a disk does to the members just before and just after the switch from 1, 2, 3 to 1, 2, 4. */
+/** Membership commands and disk losses just before and just after the switch from members 1, 2, 3 to 1, 2, 4. */
 @Tag("long")
 class MoveMemberSchedulesTest {
     private final MoveScript script = MoveScript.of(3);
@@ -38,7 +38,7 @@ class MoveMemberSchedulesTest {
     void next_replica_loses_its_disk(int loser, boolean switched) {
         moveUntil(switched);
         script.restartOnEmptyDisk(loser);
-        // The proposal that waits is lost, so the next one knows of the loss.
+        // The held proposal is never delivered, and the next one takes the lost disk into account.
         script.hold("");
 
         traffic.assertNothingLostAmong(1, 2, 4);

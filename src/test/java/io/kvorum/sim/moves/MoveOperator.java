@@ -25,7 +25,10 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Starts and stops nodes and asks for layouts, as a person does who reads {@code cluster status}. */
+/**
+ * Simulates an operator who reads {@code cluster status}, starts and stops nodes, requests layout changes, and retries
+ * commands that fail.
+ */
 final class MoveOperator {
     private static final long MILLI = 1_000_000;
     private static final long TIMEOUT_MILLIS = 30_000;
@@ -37,13 +40,15 @@ final class MoveOperator {
     private final MoveHistory moves;
     private final MoveDeaths deaths;
     private final Random random;
+    /** The ids of all nodes that have been used in this run. */
     private final Set<String> started = new TreeSet<>();
 
-    /** What the operator has asked for last; null when it was cancelled. */
+    /** Tests whether the latest action has taken effect. Null if there is nothing to wait for, as after a cancel. */
     private Predicate<Topology> goal;
-    /** Counts the actions and cancels. Each ends the retries of the one before. */
+    /** Incremented by each action and cancel. A command is retried only while its generation is the current one. */
     private int turn;
 
+    /** The number of commands that are in flight or waiting for a retry. */
     private int unanswered;
 
     MoveOperator(SimCluster cluster, MoveScenario scenario, MoveDeaths deaths, Random random) {
@@ -59,7 +64,7 @@ final class MoveOperator {
         }
     }
 
-    /** Whether the last action has had its effect, and nothing else is under way. */
+    /** Whether the latest action has taken effect, and no command or move is in progress. */
     boolean isDone() {
         return unanswered == 0 && moves.isAtRest() && (goal == null || goal.test(moves.newest()));
     }
@@ -108,14 +113,17 @@ final class MoveOperator {
                 .toList();
         if (!spare.isEmpty()) {
             List<String> newcomers = startEmpty(spare);
-            // As in the runbook, the dead are removed once their replacements show in the status.
+            // As in the runbook, dead members are removed once their replacements show in the status.
             cluster.time().runUntil(() -> newcomers.stream().allMatch(moves.newest()::isNode), TIMEOUT_MILLIS * MILLI);
             cluster.coverage().count("dead members replaced");
             remove(dead, newcomers);
         }
     }
 
-    /** With faults, {@code cluster leave} could find too few nodes for a move, so the operator then often names the members. */
+    /**
+     * Under faults, {@code cluster leave} may find too few nodes for a move, so half of the time the operator sets the
+     * member list instead.
+     */
     private void remove(List<String> leavers, List<String> newcomers) {
         goal = now ->
                 leavers.stream().noneMatch(now::isMember) && now.memberIds().containsAll(newcomers);
@@ -176,7 +184,7 @@ final class MoveOperator {
                 .toList();
     }
 
-    /** Starts as many new nodes as there are, up to this number, and yields their ids. */
+    /** Starts up to this many unused nodes, and returns their ids. */
     List<String> startEmpty(int count) {
         return startEmpty(unused().stream().limit(count).toList());
     }
@@ -196,8 +204,8 @@ final class MoveOperator {
     }
 
     /**
-     * From its next start on, the node asks another member to take it in. That one has a member list if any has: two empty nodes that
-     * name only each other never find the cluster.
+     * Sets {@code cluster.join} for the node's next start. Prefers a member that has a member list on disk, because two
+     * empty nodes that point at each other never find the cluster.
      */
     void nameMemberToJoin(SimNode node) {
         List<String> others = new ArrayList<>(moves.newest().memberIds());
@@ -211,7 +219,10 @@ final class MoveOperator {
         configure(node, new JsonObject().put("join", SimSettings.address(member)));
     }
 
-    /** From its next start on, the node looks for these, and stays out if it has left. */
+    /**
+     * Sets {@code cluster.peers} for the node's next start. Unlike {@code cluster.join}, this does not make a departed
+     * node rejoin.
+     */
     private void namePeers(SimNode node, List<String> ids) {
         JsonArray peers = new JsonArray();
         ids.stream()
@@ -224,13 +235,16 @@ final class MoveOperator {
         node.configure(scenario.config(cluster.nodes().indexOf(node), others));
     }
 
-    /** Takes {@code cluster.join} from the nodes that the cluster knows: with it, one that has left would come back at its next start. */
+    /**
+     * Removes {@code cluster.join} from the nodes that the cluster knows. Otherwise a departed node would rejoin at its
+     * next start.
+     */
     void dropJoinFlags() {
         Topology topology = moves.newest();
         started.stream().filter(topology::knows).forEach(id -> namePeers(cluster.node(id), topology.memberIds()));
     }
 
-    /** Stops some of the nodes that have left, once their requests have ended. */
+    /** Stops a random subset of the departed nodes, after draining their requests. */
     void stopDeparted() {
         for (String id : moves.newest().departed()) {
             SimNode node = cluster.node(id);
@@ -252,13 +266,13 @@ final class MoveOperator {
         insist(new CoordinatorMessages.CancelMove(), ++turn);
     }
 
-    /** Ends all retries. */
+    /** Abandons the current goal, and stops all retries. */
     void giveUp() {
         turn++;
         goal = null;
     }
 
-    /** Lets the cluster keep as many copies as it has members, where some have left without a move. */
+    /** Lowers N to the number of members, if too many have left without a move. */
     void fitCopies() {
         int members = moves.newest().members().size();
         if (members < moves.quorums().get(0).n()) {
@@ -283,7 +297,12 @@ final class MoveOperator {
         return cluster.node(ids.get(random.nextInt(ids.size())));
     }
 
-    /** @param ended hears once whether the node has agreed, or has had nothing left to cancel after a switch */
+    /**
+     * Sends a command once.
+     *
+     * @param ended called once, with whether the command succeeded. A cancel that arrives after the switch counts as a
+     *     success, because a retry would be pointless
+     */
     void ask(SimNode node, BusMessage<?> question, Consumer<Boolean> ended) {
         if (!node.isUp()) {
             ended.accept(false);
@@ -291,7 +310,7 @@ final class MoveOperator {
         }
         cluster.log(() -> "operator asks " + node.id() + ": " + question);
         io.vertx.core.Promise<Object> answer = io.vertx.core.Promise.promise();
-        // A node that loses power resets no connection.
+        // A node that loses power does not reset its connections, so only a timeout ends the wait.
         SimTime.Cancel timeout = cluster.time().after(TIMEOUT_MILLIS * MILLI / 2, () -> answer.tryFail("no answer"));
         node.receive(
                 question,

@@ -17,11 +17,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nodes that are down in the middle of a move's copy: how long the move waits for them, and that the copy is kept. */
+/**
+ * Nodes go down while a move is copying data. The tests check how long the move waits for them, and that it keeps what
+ * it has copied.
+ */
 @Tag("long")
 class MoveRebootSchedulesTest {
     private static final long REBOOT_MILLIS = 70_000;
-    /** By then pings have shown who is down, and who is back. */
+    /** The time that pings need to detect that a node is down or back. */
     private static final long NOTICED_MILLIS = 2_000;
 
     private static final String COPY = ".* transfer";
@@ -29,9 +32,12 @@ class MoveRebootSchedulesTest {
     private MoveScript script;
     private Move move;
     private int newcomer;
+    /** A key that only the newcomer stores. It would be lost if the move started over. */
     private String copied;
 
-    /** Begins a move to these members, of which the last is new. It has one key, and gets no more until the test ends. */
+    /**
+     * Begins a move to these members, of which the last is new. That node gets one key, and all transfers are dropped.
+     */
     private void beginMove(MoveScript founded, int... members) {
         script = founded;
         newcomer = members[members.length - 1];
@@ -56,7 +62,11 @@ class MoveRebootSchedulesTest {
         reboot(script::pass, nodes);
     }
 
-    /** @param wait lets most of the time pass */
+    /**
+     * Takes the nodes down for {@link #REBOOT_MILLIS}.
+     *
+     * @param wait runs the simulation for the given milliseconds
+     */
     private void reboot(LongConsumer wait, int... nodes) {
         script.kill(nodes);
         script.pass(NOTICED_MILLIS);
@@ -103,7 +113,7 @@ class MoveRebootSchedulesTest {
         traffic.assertNothingLostAmong(1, 2, 3, 4);
     }
 
-    /** The dead member keeps the members from recording that they have settled after the leave. */
+    /** While one member is dead, the others cannot record that they have settled after the leave. */
     @Test
     void source_that_restarts_after_a_leave_and_a_change_of_address_still_delivers() {
         script = MoveScript.of(5);
@@ -232,7 +242,7 @@ class MoveRebootSchedulesTest {
         script.drop(slow + ">. voters|.>" + slow + " voters");
         script.pass(10_000);
         script.plant(missed, "v", IntStream.rangeClosed(1, founders).toArray());
-        // The comparisons that are due since the start end before the switch.
+        // Let the anti-entropy runs that follow startup finish before the switch.
         script.pass(30_000);
         assertThat(script.node(newcomer).held(missed)).isNull();
 

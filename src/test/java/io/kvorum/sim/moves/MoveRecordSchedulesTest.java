@@ -18,15 +18,17 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a move does with the records: which it copies from whom, and which must not be removed or come back. */
+/**
+ * Checks which records a move copies from which nodes, and that it neither loses records nor resurrects deleted ones.
+ */
 @Tag("medium")
 class MoveRecordSchedulesTest {
     private static final String KEY = "key";
     private static final String ONE_COPY = "{\"quorum\":{\"n\":1}}";
-    /** By then cleanup and forgetting have walked over all records. */
+    /** Long enough for the cleanup and the expiry sweep to scan all records. */
     private static final long WALK_MILLIS = 11_000;
 
-    /** Values of this age are not taken from a node that has left. */
+    /** Members refuse values of this age from a departed node. */
     private static final long OLD_MILLIS = (SimSettings.SHORT_KEEP_SECONDS / 2 + 1) * 1_000L;
 
     private static final long PURGE_MILLIS = (SimSettings.SHORT_KEEP_SECONDS + 20) * 1_000L;

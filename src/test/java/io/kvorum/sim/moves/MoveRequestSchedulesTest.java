@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Requests that meet a move, mostly the one from the members 1, 2, 3 to 3, 4, 5. */
+/** Requests that overlap with a move, in most tests from members 1, 2, 3 to 3, 4, 5. */
 @Tag("long")
 class MoveRequestSchedulesTest {
     private static final String KEY = "key";
@@ -35,7 +35,10 @@ class MoveRequestSchedulesTest {
         script.copyButHoldSwitch();
     }
 
-    /** Node 3 elects the switch and tells 4 and 5. The nodes 1 and 2 are cut off before they hear of it, and elect nothing themselves. */
+    /**
+     * Node 3 gets the switch elected, and informs 4 and 5. Nodes 1 and 2 are partitioned before they learn the result,
+     * and cannot hold an election of their own.
+     */
     private void switchUnknownTo1And2() {
         stopBeforeTheSwitch();
         script.drop("[12]>. prepare|[12]>[345] .*|[345]>[12] (?!prepare|elect).*");
@@ -146,7 +149,10 @@ class MoveRequestSchedulesTest {
         assertThat(client.put(1, KEY, "v", IF_ABSENT)).startsWith("outcome_unknown");
     }
 
-    /** Node 3 leaves, and sleeps while 1 and 2 are replaced. They keep what they had. Returns a key for which node 3 asks them first. */
+    /**
+     * Node 3 leaves, and is paused while nodes 1 and 2 are replaced. Those keep their stale data. Returns a key that
+     * node 3 reads from them first.
+     */
     private String sleepThroughMove() {
         script.wish(1, 2, 4);
         script.awaitMembers(1, 2, 4);
@@ -207,7 +213,10 @@ class MoveRequestSchedulesTest {
         assertThat(write.result().quorumResult().nodes()).hasSize(2).isSubsetOf(ids(3, 4, 5));
     }
 
-    /** The write reaches node 2 while that saves the move, and waits for the disk behind it. Only the answer can tell node 3 of the move. */
+    /**
+     * The write reaches node 2 while it is saving the move, and queues for the disk. Node 3 can learn of the move only
+     * from the response.
+     */
     @Test
     void write_that_a_replica_stores_just_after_the_move_needs_the_next_replicas() {
         script.wish(1, 4, 5);

@@ -17,16 +17,23 @@ import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/** Plays a {@link MoveScenario}: one action of the operator after the other, under load and blows, until no move is left. */
+/**
+ * Runs a {@link MoveScenario}. The operator performs one action after another while the workload runs and the nemesis
+ * injects faults. Finally all faults are healed, and every move must finish.
+ */
 public final class MoveRun {
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000 * MILLI;
     private static final long LOOK_NANOS = 50 * MILLI;
-    /** Without faults a change ends within this time. With them the operator goes on to the next one then. */
+    /**
+     * Without faults, a step must finish within this time. With faults, the operator gives up and takes the next step.
+     */
     private static final long PATIENCE_NANOS = 10 * SECOND;
 
+    /** The timeout of a step after which the operator moves on while faults may still be active. */
     private static final long HASTE_NANOS = 1_500 * MILLI;
     private static final long LONGEST_REBOOT_NANOS = 180 * SECOND;
+    /** The workload idles during pauses longer than this. */
     private static final long IDLE_MILLIS = 10_000;
 
     private final SimCluster cluster;
@@ -37,7 +44,7 @@ public final class MoveRun {
     private final MoveBlows blows;
     private final MoveLoad load;
 
-    /** Configures the founders, and starts none. */
+    /** Configures the founders, but does not start them. */
     public MoveRun(SimCluster cluster, MoveScenario scenario, Random random) {
         this.cluster = cluster;
         this.scenario = scenario;
@@ -55,7 +62,7 @@ public final class MoveRun {
     /**
      * Runs the scenario to its end.
      *
-     * @throws Violation when a promise was broken
+     * @throws Violation if an invariant does not hold
      */
     public void play() {
         cluster.log(scenario::toString);
@@ -92,7 +99,7 @@ public final class MoveRun {
         cluster.time().run(step.pauseMillis() * MILLI);
         load.wake();
         blows.aim(step.blows());
-        // A request that is under way when its replica dies may fail.
+        // A request may fail if its replica dies while it is in flight.
         load.pause(step.action() == Action.DEATH);
         moves.avoidAll(scenario.hasDeaths() && scenario.isCalm());
         operator.act(step.action());
@@ -102,7 +109,7 @@ public final class MoveRun {
         }
         if (scenario.isCalm()) {
             BooleanSupplier isOver = () -> operator.isDone() && haveAllRecovered();
-            // A newcomer that came just after a cancel may wait for others that the cancel has let go.
+            // A node that joined just after a cancel may be waiting for others that the cancel dismissed.
             if (await(() -> isOver.getAsBoolean() || (!operator.hasGoal() && lacksMembers()), PATIENCE_NANOS)
                     && !isOver.getAsBoolean()) {
                 operator.cancel();
@@ -127,7 +134,10 @@ public final class MoveRun {
         operator.stopDeparted();
     }
 
-    /** A move that lacks only members is cancelled. Every other one has to end by itself. */
+    /**
+     * Waits for all moves to finish. The operator may cancel only a move that has too few members; any other must
+     * finish unaided.
+     */
     private void settle() {
         operator.giveUp();
         BooleanSupplier isOver = () -> operator.isDone() && haveAllCome();
@@ -144,7 +154,10 @@ public final class MoveRun {
         require(isOver, FaultPlayer.RECOVERS_WITHIN, "N cannot be lowered after healing");
     }
 
-    /** A node that the waiting change removes is dismissed whenever it asks to join, so it cannot come before the cancel. */
+    /**
+     * Whether the pending change is blocked because the cluster would have too few members. Nodes that the change
+     * removes are not waited for, because they are dismissed whenever they try to join.
+     */
     private boolean lacksMembers() {
         LayoutChange wanted = moves.newest().layout().wanted();
         return haveAllComeExcept(wanted == null ? List.of() : wanted.leaving())
@@ -153,7 +166,7 @@ public final class MoveRun {
                                 status -> status != null && status.detail().contains(", but the cluster would have "));
     }
 
-    /** Whether each node that was started has found the cluster, and knows all that any other does. */
+    /** Whether every started node has found the cluster and has the latest topology. */
     private boolean haveAllCome() {
         return haveAllComeExcept(List.of());
     }

@@ -17,12 +17,14 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * What a seed of the simulation of moves draws.
+ * The plan for one simulation of moves, generated from a seed: the cluster, the operator's actions and their
+ * disruptions.
  *
- * @param isCalm whether it has no faults
- * @param losesNodes whether most blows take a disk or a member. Every layout then has copies to spare
- * @param namesZones whether each node names one of three zones
- * @param watches whether followers work beside the plain clients; otherwise clients of registers do, where those are possible
+ * @param isCalm whether the run has no faults
+ * @param losesNodes whether each step tries to wipe a disk or remove a member. Only quorums that tolerate this are used
+ * @param namesZones whether the nodes are configured with three zones
+ * @param watches whether the watch workload runs alongside the plain clients. Otherwise the register workload does, if
+ *     the conflict policy allows it
  */
 public record MoveScenario(
         SimSettings settings,
@@ -34,7 +36,7 @@ public record MoveScenario(
     static final int ZONES = 3;
     private static final int MACHINES = 8;
 
-    /** W + R > N in each, so that reads have to see writes throughout. */
+    /** All have W + R > N, so reads must always see acknowledged writes. Duplicates make a choice more likely. */
     private static final List<QuorumSpec> QUORUMS = Stream.of(
                     "n=3,w=2,r=2",
                     "n=3,w=2,r=2",
@@ -49,10 +51,11 @@ public record MoveScenario(
             .map(QuorumSpec::parse)
             .toList();
 
-    /** No bit flips and no old files, for these break promises of rounds and bring deleted keys back. */
+    /** Excludes bit flips and restored files, which can lose Paxos promises and resurrect deleted keys. */
     private static final List<Kind> FAULTS = List.copyOf(EnumSet.complementOf(
             EnumSet.of(Kind.OLD_DISK, Kind.BIT_FLIP, Kind.CLOCK_HOURS_OFF, Kind.EMPTY_DISK, Kind.JOIN, Kind.LEAVE)));
 
+    /** Faults that stop or stall a node's work. They are chosen more often than the others. */
     private static final List<Kind> SHARP_FAULTS = List.of(
             Kind.KILL,
             Kind.POWER_LOSS,
@@ -68,25 +71,28 @@ public record MoveScenario(
     public enum Action {
         /** Starts one to three empty nodes at once. */
         GROW,
-        /** Names fewer members. */
+        /** Sets a smaller member list. */
         SHRINK,
-        /** Names nodes again that have left, and starts them on their old files. */
+        /** Adds departed nodes to the member list again, and starts them on their old files. */
         READMIT,
-        /** Asks for another N, W and R, and starts the nodes that this needs. */
+        /** Changes N, W and R, and starts any nodes that this needs. */
         QUORUM,
         /** Turns zones on or off. */
         ZONES,
-        /** Not the operator's doing: a member or a zone dies, and stays dead. */
+        /**
+         * Kills a member or a zone, which stays down until {@link #REVIVE}. This is a fault, but takes a step of its
+         * own.
+         */
         DEATH,
-        /** Starts new nodes in the zone of the dead members, and removes these. */
+        /** Starts new nodes in the dead members' zone, and removes the dead members. */
         REPLACE,
         /** Removes running members, without waiting in between. */
         LEAVE,
-        /** Starts the dead members on their files. */
+        /** Restarts the dead members with their data. */
         REVIVE
     }
 
-    /** What disturbs a move. */
+    /** The ways in which the nemesis disrupts a move. */
     public enum Blow {
         FAULT,
         CANCEL,
@@ -94,7 +100,7 @@ public record MoveScenario(
         LOST_ZONE,
         LEAVE,
         JOIN,
-        /** The newcomer becomes a member at once then. */
+        /** A node joins while another is down, which can make it a member without a move. */
         JOIN_DURING_OUTAGE,
         CONFIRM,
         /** A node is down for one or two minutes, and the operator waits for it. */
@@ -102,22 +108,28 @@ public record MoveScenario(
     }
 
     /**
-     * A disturbance that is aimed at one moment of a move.
+     * A disruption with its trigger.
      *
-     * @param skipped so many such moments pass before
+     * @param fault the fault to inject, for {@link Blow#FAULT} and {@link Blow#REBOOT}
+     * @param moment the phase of a move that triggers the disruption
+     * @param skipped how many occurrences of that phase to skip first
+     * @param delayNanos the delay after the trigger
      */
     public record Aimed(Blow blow, Kind fault, Moment moment, int skipped, long delayNanos) {}
 
     /**
-     * One action of the operator.
+     * One action of the operator, and the disruptions armed during it.
      *
-     * @param pauseMillis before it; some are long enough for a purge
-     * @param isHasty whether the operator goes on to the next step while faults last
+     * @param pauseMillis the pause before the action; some are long enough for a purge
+     * @param isHasty whether the operator takes the next step while faults may still be active
      */
     public record Step(long pauseMillis, Action action, boolean isHasty, List<Aimed> blows) {}
 
-    /** Of three seeds one is calm, and one loses nodes. Every fourth removes tombstones. Every seventh has lasting deaths instead,
-     * and half of those remove tombstones. Of the others with faults, every fifth has reboots. */
+    /**
+     * Generates the scenario for a seed. One seed in three has no faults, one in three loses nodes, and one in four
+     * purges tombstones. One in seven keeps members dead across moves instead, and half of those purge. Of the other
+     * seeds with faults, one in five has reboots.
+     */
     public static MoveScenario draw(long seed) {
         Random random = new Random(seed * Upgrade.SPREAD);
         if (seed % 7 == 2) {
@@ -149,7 +161,7 @@ public record MoveScenario(
                 settings, isCalm, losesNodes, namesZones, watches, reboots ? withReboots(random, steps) : steps);
     }
 
-    /** Adds reboots to one step. In half of the runs, a single reboot replaces all other blows. */
+    /** Adds reboots to one step. In half of the runs, a single reboot replaces all other disruptions. */
     private static List<Step> withReboots(Random random, List<Step> steps) {
         boolean isOnlyBlow = random.nextBoolean();
         int struck = random.nextInt(steps.size());
@@ -170,7 +182,7 @@ public record MoveScenario(
         return changed;
     }
 
-    /** Whether one reboot is all that disturbs the run. */
+    /** Whether a single reboot is the run's only disruption. */
     boolean hasOnlyOneReboot() {
         return steps.stream()
                 .flatMap(step -> step.blows().stream())
@@ -179,14 +191,17 @@ public record MoveScenario(
                 .equals(List.of(Blow.REBOOT));
     }
 
-    /** A quarter of these clusters are large. They always use zones, and few tokens keep their rings cheap. */
+    /**
+     * Generates a scenario in which members stay dead across two layout changes. A quarter of these clusters are large.
+     * Those always use zones, and few tokens keep their rings cheap.
+     */
     private static MoveScenario withDeaths(Random random, boolean isCalm, boolean purges) {
         boolean isLarge = random.nextInt(4) == 0;
         int nodes = oneOf(random, isLarge ? List.of(9, 12) : List.of(3, 4, 5, 6, 6));
         QuorumSpec spec = QuorumSpec.majoritiesOf(nodes >= 5 && random.nextInt(3) == 0 ? 5 : 3);
         SimSettings settings = settings(random, nodes, 2 * ZONES, spec, isCalm, purges);
         List<Step> steps = new ArrayList<>(List.of(new Step(0, Action.DEATH, false, List.of())));
-        // The purge comes between the two changes, or between the second one and the return of the dead.
+        // The purge happens between the two changes, or between the second one and the dead members' restart.
         boolean purgesEarly = purges && random.nextBoolean();
         for (int i = 0; i < 2; i++) {
             Action action = oneOf(random, List.of(Action.GROW, Action.LEAVE, Action.REPLACE));
@@ -270,7 +285,7 @@ public record MoveScenario(
                 purges && random.nextBoolean() ? 50 : 0);
     }
 
-    /** What the operator chooses from. */
+    /** Returns the quorums that the operator chooses from. */
     List<QuorumSpec> quorums() {
         return quorums(losesNodes);
     }
@@ -281,7 +296,7 @@ public record MoveScenario(
                 .toList();
     }
 
-    /** So many replicas may be lost while each acknowledged write keeps a copy, and each key a majority. */
+    /** Returns how many replicas can be lost while every acknowledged write keeps a copy, and every key a majority. */
     static int spareNodes(QuorumSpec spec) {
         return Math.min(spec.w() - 1, spec.n() - spec.majority());
     }
@@ -299,9 +314,9 @@ public record MoveScenario(
     }
 
     /**
-     * The configuration of a node. Where one node begins alone, none is told its N.
+     * Returns a node's configuration. If the cluster starts as a single node, N, W and R are left unset.
      *
-     * @param cluster how the node finds the others
+     * @param cluster the {@code cluster} section, which tells the node how to find the others
      */
     KvorumConfig config(int number, JsonObject cluster) {
         JsonObject config = settings.config(number).put("cluster", cluster.put("vnodes", settings.vnodes()));

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Moves without faults: how they begin, and that no request fails meanwhile. */
+/** Moves without faults. The tests check what starts a move, and that no request fails during it. */
 @Tag("medium")
 class MoveSchedulesTest {
     @Test

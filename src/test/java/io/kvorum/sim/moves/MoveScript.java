@@ -1,5 +1,6 @@
 package io.kvorum.sim.moves;
 
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.BusMessage;
@@ -43,17 +44,20 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A simulated cluster whose layout a test changes step by step. Nodes go by their numbers, and a call reads like {@code 4>1 transfer}. The
- * nodes that are no founders join through node 1. {@code -Dscript.log=true} prints all that happens.
+ * A simulated cluster whose layout a test changes step by step.
+ *
+ * <p>Nodes are numbered from 1, and those that are not founders join through node 1. Tests drop or hold calls by
+ * matching a regular expression against {@code from>to kind}, as in {@code 4>1 transfer}. {@code -Dscript.log=true}
+ * prints every event.
  */
 public final class MoveScript {
-    /** Settings with which tombstones are purged as early as may be. */
+    /** Settings that purge tombstones as early as possible. */
     static final String PURGING = "{\"tombstones\":{\"keepSeconds\":" + SimSettings.SHORT_KEEP_SECONDS
             + "},\"quorum\":{\"maxTimeoutMs\":" + SimSettings.TIMEOUT_MILLIS + "}}";
 
     private static final long MILLI = 1_000_000;
     private static final long PATIENCE_MILLIS = 90_000;
-    /** Longer than a node works on an operator's command. */
+    /** Longer than a node's own timeout for an operator's command. */
     private static final long COMMAND_MILLIS = 11_000;
 
     private static final long SLOW_TICK_MILLIS = 5_000;
@@ -62,38 +66,44 @@ public final class MoveScript {
 
     private final SimCluster cluster;
     private final MoveClient client = new MoveClient(this);
+    /** The configuration for each node's next start. */
     private final List<JsonObject> configs = new ArrayList<>();
     private final List<Runnable> waiting = new ArrayList<>();
-    /** The kinds of the calls since the last wish. */
+    /** The kinds of all calls since the last {@link #wish}, in order. */
     private final List<String> kinds = new ArrayList<>();
 
     private Pattern dropped = Pattern.compile("");
     private Pattern held = Pattern.compile("");
+    /** The layout version right after the last {@link #wish}. */
     private long wishedAtVersion;
+    /** Counts the injected writes, to give each its own actor. */
     private int planted;
 
-    /** The moments of a move, in their order. */
+    /** The stages of a move, in order. */
     enum Stage {
-        /** The voters have elected the operator's wish. */
+        /** The voters have agreed on the operator's request. */
         WANTED,
-        /** The list that begins the move is on its way to the voters. */
+        /** The proposal to begin the move is in flight to the voters. */
         BEGIN_PROPOSED,
-        /** One node goes by both layouts. */
+        /** At least one node uses both layouts. */
         BEGUN,
-        /** The first question for keys is on its way. */
+        /** The first transfer request is in flight. */
         COPYING,
-        /** The list that switches is on its way to the voters. */
+        /** The proposal to switch is in flight to the voters. */
         SWITCH_PROPOSED,
-        /** One node goes by the next layout alone. */
+        /** At least one node uses only the new layout. */
         SWITCHED
     }
 
-    /** No node has been started, and none is told N, W or R. None keeps hints, so a write stays away from a replica that it missed. */
+    /**
+     * Creates the nodes without starting them, and leaves N, W and R unset. Hinted handoff is off, so a replica that
+     * misses a write stays stale until it is repaired.
+     */
     MoveScript(int founders) {
         this(founders, 1);
     }
 
-    /** The same with other delays of the network and the disks. */
+    /** Like {@link #MoveScript(int)}, with a seed for the network and disk delays. */
     MoveScript(int founders, long seed) {
         SimSettings settings = SimSettings.of(founders, NODES - founders);
         cluster = new SimCluster(
@@ -115,7 +125,7 @@ public final class MoveScript {
         cluster.network().holdBy(this::holds);
     }
 
-    /** Founders at rest, with the default quorums. */
+    /** Starts a cluster with the default quorums, and waits until it is stable. */
     public static MoveScript of(int founders) {
         return new MoveScript(founders).found();
     }
@@ -125,21 +135,21 @@ public final class MoveScript {
         return new MoveScript(founders).configure(PURGING).found();
     }
 
-    /** Founders at rest, in a cluster that stays at this level. */
+    /** Like {@link #of}, for a cluster that stays at this level. */
     public static MoveScript atLevel(int level, int founders) {
         return new MoveScript(founders)
                 .configure("{\"cluster\":{\"maxLevel\":" + level + "}}")
                 .found();
     }
 
-    /** Unstarted founders that ping each other so seldom that an hour passes quickly. */
+    /** Creates an unstarted cluster whose nodes ping so rarely that an hour is cheap to simulate. */
     static MoveScript withSlowTicks(int founders) {
         MoveScript script = new MoveScript(founders);
         script.cluster.tickEvery(SLOW_TICK_MILLIS);
         return script;
     }
 
-    /** Six founders at rest: 1 and 4 are in the zone z1, 2 and 5 in z2, 3 and 6 in z3. */
+    /** Starts six founders: 1 and 4 in zone z1, 2 and 5 in z2, 3 and 6 in z3. */
     static MoveScript ofThreeZones() {
         return new MoveScript(6).nameZones().found();
     }
@@ -151,7 +161,11 @@ public final class MoveScript {
         return dropped.matcher(text).matches() || (held.matcher(text).matches() && waiting.add(send));
     }
 
-    /** The last word of the path. But a round's steps are look, reserve and accept, and an election's are prepare and elect. */
+    /**
+     * Returns the name by which patterns match a call, usually its path without {@code /internal/}. Paxos messages for
+     * a key are {@code look} (a read-only query), {@code reserve} (phase 1) and {@code accept} (phase 2). The two
+     * phases of an election are {@code prepare} and {@code elect}.
+     */
     private static String kind(Wire.Call call) {
         String word = call.path().replace("/internal/", "");
         if (word.equals("vote")) {
@@ -187,7 +201,7 @@ public final class MoveScript {
         return must(at, new CoordinatorMessages.GetCluster()).layout();
     }
 
-    /** What the node's disk says of the voters. */
+    /** Reads the voter state from the node's disk. */
     VoterState voterState(int at) {
         try {
             return VoterCodec.state(node(at).disk().files().get("voters.json"));
@@ -196,26 +210,26 @@ public final class MoveScript {
         }
     }
 
-    /** Null when the node sees nothing left to do. */
+    /** Returns the status of the pending or running move, or null if the node knows of none. */
     MoveStatus status(int at) {
         return node(at).process().coordinator().moves().status();
     }
 
-    /** Adds settings from the next start on: of these nodes, or of all when none is named. */
+    /** Adds settings for the next start of these nodes, or of all nodes if none is given. */
     MoveScript configure(String json, int... numbers) {
         (numbers.length == 0 ? IntStream.rangeClosed(1, NODES) : Arrays.stream(numbers))
                 .forEach(number -> configs.get(number - 1).mergeIn(new JsonObject(json), true));
         return this;
     }
 
-    /** The zones z1, z2 and z3 in turn. */
+    /** Assigns the zones z1, z2 and z3 round-robin. */
     MoveScript nameZones() {
         IntStream.rangeClosed(1, NODES)
                 .forEach(number -> configure("{\"node\":{\"zone\":\"z" + ((number - 1) % 3 + 1) + "\"}}", number));
         return this;
     }
 
-    /** Starts the founders, and returns when they are at rest. */
+    /** Starts the founders, and waits until the cluster is stable. */
     MoveScript found() {
         int[] founders = IntStream.rangeClosed(1, cluster.settings().nodes()).toArray();
         start(founders);
@@ -223,12 +237,13 @@ public final class MoveScript {
         return this;
     }
 
+    /** Starts the nodes, and waits until they serve requests. */
     public void start(int... numbers) {
         Arrays.stream(numbers).forEach(this::launch);
         until("the start", () -> Arrays.stream(numbers).allMatch(this::serves));
     }
 
-    /** Starts a node, and lets no time pass. */
+    /** Starts a node without advancing time. */
     public void launch(int number) {
         node(number).configure(ConfigLoader.fromJson(configs.get(number - 1)));
         node(number).start();
@@ -242,7 +257,7 @@ public final class MoveScript {
         Arrays.stream(numbers).forEach(number -> node(number).losePower());
     }
 
-    /** Stops the node, and gives it another address for its next start. */
+    /** Cuts the node's power, and gives it a new address for its next start. */
     void changeAddress(int number) {
         String address = "new-" + SimSettings.address(node(number).id());
         kill(number);
@@ -256,17 +271,20 @@ public final class MoveScript {
         start(number);
     }
 
-    /** From now on only the calls get lost that match. */
+    /** Drops matching calls from now on. This replaces the previous pattern, so an empty one heals the network. */
     public void drop(String pattern) {
         dropped = Pattern.compile(pattern);
     }
 
-    /** The pattern of all calls between these nodes, given as digits, and the others. */
+    /** Returns the pattern for a partition between some nodes, given as digits such as {@code "14"}, and all others. */
     static String cutAround(String side) {
         return "[%1$s]>[^%1$s] .*|[^%1$s]>[%1$s] .*".formatted(side);
     }
 
-    /** From now on the calls that match wait for {@link #release}. */
+    /**
+     * Holds matching calls until {@link #release}. This replaces the previous pattern, but calls already held stay
+     * held.
+     */
     public void hold(String pattern) {
         held = Pattern.compile(pattern);
     }
@@ -275,14 +293,14 @@ public final class MoveScript {
         return !waiting.isEmpty();
     }
 
-    /** Sends the calls that wait, and holds no more. */
+    /** Delivers the held calls, and stops holding. */
     public void release() {
         hold("");
         waiting.forEach(Runnable::run);
         waiting.clear();
     }
 
-    /** Yields "ok", or the failure's code and detail. */
+    /** Requests a layout change, and returns "ok", or the failure's code and detail. */
     String set(int at, LayoutRequest request) {
         return command(at, new CoordinatorMessages.SetLayout(request, false));
     }
@@ -303,12 +321,12 @@ public final class MoveScript {
         return outcome(ask(at, question, COMMAND_MILLIS).map("ok"));
     }
 
-    /** Starts the newcomers among these nodes, and has the voters elect that one move is to make just these nodes the members. */
+    /** Requests a single move to exactly these members, after starting those that are new. Clears the drop pattern. */
     public void wish(int... members) {
         int[] newcomers = Arrays.stream(members)
                 .filter(number -> !node(number).wasStarted())
                 .toArray();
-        // A joining node that reports nothing is not ready, so no move takes it in ahead of the wish.
+        // A joining node is not ready until it has reported, so dropping its reports keeps a move from starting early.
         String digits =
                 "[0" + Arrays.stream(newcomers).mapToObj(String::valueOf).collect(Collectors.joining()) + "]";
         drop(".>" + digits + " voters|" + digits + ">. voters");
@@ -319,7 +337,7 @@ public final class MoveScript {
         drop("");
     }
 
-    /** Lets time pass only until the move that follows the last {@link #wish} has come so far. */
+    /** Runs the simulation just until the move requested by the last {@link #wish} reaches this stage. */
     void reach(Stage stage) {
         until(stage.name(), () -> switch (stage) {
             case WANTED -> true;
@@ -338,7 +356,10 @@ public final class MoveScript {
                 .anyMatch(at -> serves(at) && test.test(topology(at).layout()));
     }
 
-    /** Lets a move begin, and all next replicas copy their keys. The election of the switch waits for {@link #release}. */
+    /**
+     * Runs a move until all new replicas have copied their keys, and holds the election of the switch until
+     * {@link #release}.
+     */
     void copyButHoldSwitch() {
         reach(Stage.BEGUN);
         hold(".* prepare");
@@ -346,7 +367,10 @@ public final class MoveScript {
         pass(10);
     }
 
-    /** Until just these nodes are the members, reach each other, hold all their keys and have no move ahead. */
+    /**
+     * Waits until the cluster is stable: exactly these nodes are members, they reach each other and have all their
+     * keys, and no move is pending.
+     */
     public void awaitMembers(int... numbers) {
         List<String> ids = ids(numbers);
         for (long waited = 0; !areAtRest(numbers); waited += 20) {
@@ -387,7 +411,7 @@ public final class MoveScript {
                 : "\n" + at + " is down";
     }
 
-    /** A key whose replicas, as the node sees them now, pass the test. */
+    /** Finds a key whose replicas, in the node's current layout, match the predicate. */
     String keyWhose(int at, Predicate<List<String>> replicas) {
         Ring ring = layout(at).ring();
         return IntStream.range(0, 10_000)
@@ -397,7 +421,7 @@ public final class MoveScript {
                 .orElseThrow();
     }
 
-    /** Leaves a write on just these nodes, as one that was acknowledged and missed the other replicas. */
+    /** Stores a value directly on these nodes, as if an acknowledged write had missed the other replicas. */
     public void plant(String key, String value, int... holders) {
         Versioned written = Versioned.empty()
                 .write(
@@ -411,7 +435,7 @@ public final class MoveScript {
         }
     }
 
-    /** Those of the nodes that hold this value of the key. */
+    /** Returns those of the given nodes that store this value for the key. */
     public List<Integer> holders(String key, String value, int... among) {
         return Arrays.stream(among)
                 .filter(at -> MoveClient.text(node(at).state(key)).equals(value))
@@ -419,7 +443,10 @@ public final class MoveScript {
                 .toList();
     }
 
-    /** Fails like a client's connection when the node dies or stays silent. */
+    /**
+     * Sends a message to a node. If the node crashes or does not respond, the outcome is unknown, as it is for a real
+     * client.
+     */
     <A> Future<A> ask(int at, BusMessage<A> question, long timeoutMillis) {
         Promise<A> answer = Promise.promise();
         Runnable lost = () -> answer.tryFail(new KvorumException(FailureCode.OUTCOME_UNKNOWN, "no answer"));
@@ -428,14 +455,14 @@ public final class MoveScript {
         return answer.future().onComplete(ended -> alarm.cancel());
     }
 
+    /** Sends a message to a node, and waits for its response, which must be a success. */
     public <A> A must(int at, BusMessage<A> question) {
         Future<A> answer = ask(at, question, COMMAND_MILLIS);
         until("an answer", answer::isComplete);
-        assertThat(answer.cause()).isNull();
-        return answer.result();
+        return assertSucceeded(answer);
     }
 
-    /** Waits for the answer; yields it, or the failure's code and detail. */
+    /** Waits for the response, and returns it, or the failure's code and detail. */
     String outcome(Future<String> answer) {
         until("an answer", answer::isComplete);
         return answer.cause() instanceof KvorumException failure
@@ -452,7 +479,7 @@ public final class MoveScript {
         cluster.history().verify();
     }
 
-    /** Stops right behind the event that makes the condition true. */
+    /** Runs the simulation, and stops right after the event that makes the condition true. */
     public void until(String what, BooleanSupplier condition) {
         boolean isMet = cluster.time().runUntil(condition, PATIENCE_MILLIS * MILLI);
         cluster.history().verify();

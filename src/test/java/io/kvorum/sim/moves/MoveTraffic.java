@@ -12,8 +12,9 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Clients that write, read, add and list through all nodes in turn while a {@link MoveScript} goes on, and know what each answer may be.
- * They hurry while member lists change and are slow otherwise, which keeps long waits cheap.
+ * A background workload for a {@link MoveScript}. Its clients write, read, add and list through all nodes in turn, and
+ * check every response. They run at full speed while the topology changes, and slowly otherwise, which keeps long waits
+ * cheap.
  */
 final class MoveTraffic {
     private static final int COLD_KEYS = 8;
@@ -21,29 +22,41 @@ final class MoveTraffic {
     private static final String COUNTER = "counter";
     private static final long TICK_NANOS = 1_000_000;
     private static final long SLOWEST_TICK_NANOS = 100 * TICK_NANOS;
+    /** How long the clients run at full speed after a topology change. */
     private static final long HURRY_MILLIS = 10;
     private static final long SLOW_MILLIS = 400;
     private static final long SLOWEST_MILLIS = 3_000;
 
     private final MoveScript script;
     private final MoveClient client;
-    /** Written once, on no more replicas than W, and never read before the end: only a move's copy can keep them. */
+    /**
+     * Keys that are written once, to only W replicas, and not read until the end. Read repair cannot save them, so they
+     * show whether a move copied its data.
+     */
     private final List<String> coldKeys = new ArrayList<>();
 
     private final List<Lane> lanes = List.of(new Lane(this::putAndGet), new Lane(this::add), new Lane(this::list));
+    /** Requests that failed, which tests with faults may tolerate. */
     private final List<String> failures = new ArrayList<>();
+    /** Responses with a wrong result, which no test tolerates. */
     private final List<String> wrongAnswers = new ArrayList<>();
+    /** The last value sent for {@link #PLAIN}. Values count upwards. */
     private long lastPut;
+    /** The last value acknowledged for {@link #PLAIN}; at most {@link #lastPut}. */
     private long lastAcknowledged;
+    /** The counter's lower bound: the last acknowledged sum. */
     private long minCount;
+    /** The counter's upper bound: the number of increments sent. */
     private long maxCount;
+    /** The sum of the serving nodes' epochs, which changes when any of them learns a new topology. */
     private long epochs;
+    /** When {@link #epochs} last changed. */
     private long changedMillis;
     private long intervalMillis = SLOW_MILLIS;
     private int turn;
     private boolean stopped;
 
-    /** A client that has one request under way at a time. */
+    /** A client with at most one request in flight. */
     private final class Lane {
         private final Supplier<Future<?>> request;
         private Future<?> last = Future.succeededFuture();
@@ -61,7 +74,7 @@ final class MoveTraffic {
         }
     }
 
-    /** Fills the cluster and begins. */
+    /** Writes the initial data, and starts the clients. */
     MoveTraffic(MoveScript script) {
         this.script = script;
         this.client = script.client();
@@ -100,14 +113,14 @@ final class MoveTraffic {
         script.cluster().time().after(intervalMillis == SLOW_MILLIS ? TICK_NANOS : SLOWEST_TICK_NANOS, this::tick);
     }
 
-    /** Lets time pass with few requests, which is much cheaper. */
+    /** Runs the simulation with fewer requests, which is much cheaper. */
     void slowDownFor(long millis) {
         intervalMillis = SLOWEST_MILLIS;
         script.pass(millis);
         intervalMillis = SLOW_MILLIS;
     }
 
-    /** Joining nodes and those that have left take requests too. */
+    /** Picks the serving nodes round-robin, including joining and departed ones. */
     private int nextNode() {
         int[] up = IntStream.rangeClosed(1, script.cluster().nodes().size())
                 .filter(script::serves)
@@ -137,7 +150,7 @@ final class MoveTraffic {
         });
     }
 
-    /** A list reads the keys on which replicas differ, and would repair the cold ones. So it leaves them out. */
+    /** Leaves out the cold keys, because listing them would trigger read repair. */
     private Future<?> list() {
         return client.list(nextNode(), PLAIN).onSuccess(keys -> require(keys.equals(PLAIN), "listed " + keys));
     }
@@ -148,7 +161,10 @@ final class MoveTraffic {
         }
     }
 
-    /** Ends the traffic once these nodes are the members, and requires that they have all that was acknowledged. */
+    /**
+     * Waits until these nodes are the members, stops the clients, and asserts that no response was wrong and no
+     * acknowledged write was lost.
+     */
     void assertNothingLostAmong(int... members) {
         script.awaitMembers(members);
         stopped = true;
@@ -166,13 +182,13 @@ final class MoveTraffic {
         assertThat(client.keys(at).split(",")).containsAll(coldKeys);
     }
 
-    /** The same, and that every request was answered with success. */
+    /** Like {@link #assertNothingLostAmong}, and also asserts that every request succeeded. */
     void assertNothingFailedAmong(int... members) {
         assertNothingLostAmong(members);
         assertNothingFailed();
     }
 
-    /** Requires that every request so far was answered with success. */
+    /** Asserts that no request has failed so far. */
     void assertNothingFailed() {
         assertThat(failures).isEmpty();
         assertThat(lastAcknowledged).as("writes").isGreaterThan(2);

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Followers whose keys go to other replicas. Every event is judged as in the random runs. */
+/** Watches of keys that move to other replicas. Every event passes the same checks as in the randomized simulation. */
 @Tag("medium")
 class MoveWatchSchedulesTest {
     private static final WatchRequest REQUEST = new WatchRequest("key", false, true, false, null);
@@ -116,7 +116,10 @@ class MoveWatchSchedulesTest {
         assertThat(follower.syncedNanos()).isGreaterThan(syncedBefore);
     }
 
-    /** Two members with one copy of each key. Returns a key of node 2, which the follower has seen there before it left. */
+    /**
+     * Starts two members with N=1, and writes a key on node 2. The follower receives it there and disconnects. Returns
+     * the key.
+     */
     private String leaveWithValue(WatchedWrites.How how) {
         begin(new MoveScript(2).configure("{\"quorum\":{\"n\":1}}").found());
         String key = script.keyWhose(1, ids(2)::equals);

@@ -22,11 +22,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** How zones come to be used, and what goes on while one of them is down. Nodes 1 and 4 share a zone, as do 2 and 5, and 3 and 6. */
+/**
+ * Checks how zones are enabled, and what keeps working while one is down. Nodes 1 and 4 share a zone, as do 2 and 5,
+ * and 3 and 6.
+ */
 @Tag("medium")
 class MoveZoneSchedulesTest {
     private static final LayoutRequest ZONES_ON = new LayoutRequest(null, null, null, true, null);
-    /** By then pings have shown who is down. */
+    /** The time that pings need to detect that a node is down. */
     private static final long NOTICED_MILLIS = 2_000;
 
     private static void assertAllGoesOn(MoveScript script, int at) {
@@ -63,7 +66,7 @@ class MoveZoneSchedulesTest {
     void list_does_not_wait_for_a_zone_that_is_silent() {
         MoveScript script = MoveScript.ofThreeZones();
         assertThat(script.client().put(1, "key", "v")).isEqualTo(WRITTEN);
-        // By these node 1 learns how soon answers usually come.
+        // These requests let node 1 measure the usual response time.
         IntStream.range(0, 12).forEach(i -> script.client().keys(1));
         script.drop(cutAround("36"));
         long began = script.nowMillis();

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A sidecar answers for each node that is not running. The cluster must go on as it does when the port is closed. */
+/**
+ * A sidecar proxy responds in place of each node that is down. The cluster must behave as if the node's port were
+ * closed.
+ */
 @Tag("medium")
 class SidecarSchedulesTest {
     private static final long OUTAGE_MILLIS = 2_000;
