@@ -20,15 +20,17 @@ import io.kvorum.version.Expiry;
 import io.kvorum.version.Value;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * One client writes a key again and again, while others change when its value ends, through nodes whose clocks differ. {@code
- * -Dends.seeds=N} runs more clusters.
+ * One client keeps overwriting a key while two others change its TTL, through nodes with skewed clocks. A reader checks
+ * that it never sees a stale value. {@code -Dends.seeds=N} runs more seeds.
  */
 class ChangedEndsTest {
     private static final long SECOND = 1_000_000_000L;
@@ -40,11 +42,13 @@ class ChangedEndsTest {
         private final Random random;
         private final SimSettings settings;
         private final SimCluster cluster;
+        /** The number of acknowledged writes. The n-th write stores the value n. */
         private int written;
+        /** The number of acknowledged TTL changes. */
         private int changed;
         private boolean over;
-        /** What a client saw first that must not be; else null. */
-        private AssertionError wrong;
+        /** The failures that clients have seen, in order. They are rethrown outside the simulation's callbacks. */
+        private final List<AssertionError> failures = new ArrayList<>();
 
         Run(long seed) {
             random = new Random(seed);
@@ -53,7 +57,7 @@ class ChangedEndsTest {
                     settings, Collections.nCopies(settings.nodes() + settings.spare(), SimBuild.TODAY), seed, null);
         }
 
-        /** Where every read meets every write, and one write of two stays. */
+        /** Picks random settings with overlapping read and write quorums, and last write wins. */
         private static SimSettings settings(Random random) {
             while (true) {
                 SimSettings drawn = SimSettings.draw(random);
@@ -77,10 +81,10 @@ class ChangedEndsTest {
                                 try {
                                     answered.accept(answer);
                                 } catch (RuntimeException | AssertionError e) {
-                                    wrong = wrong == null ? new AssertionError(e) : wrong;
+                                    failures.add(new AssertionError(e));
                                 }
                             },
-                            () -> wrong = new AssertionError("a node went away"));
+                            () -> failures.add(new AssertionError("a node went away")));
         }
 
         private long deadline() {
@@ -143,7 +147,7 @@ class ChangedEndsTest {
         int run() {
             cluster.nodes().stream().limit(settings.nodes()).forEach(SimNode::start);
             assertThat(cluster.time().runUntil(this::isUp, 60 * SECOND)).isTrue();
-            // A node that was called while it still started counts as down until the next ping.
+            // A node that was called while it was still starting counts as down until the next ping.
             cluster.time().run(2 * SECOND);
             for (SimNode node : cluster.nodes()) {
                 node.clock().skew((long) (random.nextDouble() * SimSettings.MAX_SKEW_MILLIS));
@@ -152,7 +156,7 @@ class ChangedEndsTest {
             changeExpiries();
             changeExpiries();
             keepReading();
-            boolean ended = cluster.time().runUntil(() -> over || wrong != null, 600 * SECOND);
+            boolean ended = cluster.time().runUntil(() -> over || !failures.isEmpty(), 600 * SECOND);
             requireRight();
             cluster.history().verify();
             assertThat(ended)
@@ -169,8 +173,8 @@ class ChangedEndsTest {
         }
 
         private void requireRight() {
-            if (wrong != null) {
-                throw wrong;
+            if (!failures.isEmpty()) {
+                throw failures.get(0);
             }
         }
 

@@ -21,9 +21,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The cleanup of large stores after a node has joined. */
+/**
+ * After a node has joined a cluster with many records, former replicas must remove the records that they no longer
+ * replicate, without losing any.
+ */
 @Tag("long")
 class CleanupSchedulesTest {
+    /** The latest record of each key, which all its replicas must have in the end. */
     private final Map<String, Record> expected = new HashMap<>();
     private LargeStore store;
     private PurgeScript script;
@@ -31,6 +35,7 @@ class CleanupSchedulesTest {
     /** The records that the first node has lost to the newcomer. */
     private List<Record> leftovers;
 
+    /** The number of keys that the first node still replicates. */
     private int keptKeys;
 
     private void join(EngineType engine, int founders) {

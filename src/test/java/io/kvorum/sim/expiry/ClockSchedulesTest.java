@@ -1,5 +1,6 @@
 package io.kvorum.sim.expiry;
 
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.BusMessage;
@@ -45,7 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What three nodes a, b and c do when clocks are hours off, on virtual time. */
+/** Checks how three simulated nodes, a, b and c, behave when clocks are hours off. */
 @Tag("medium")
 class ClockSchedulesTest {
     private static final long SECOND = 1_000_000_000L;
@@ -139,13 +140,13 @@ class ClockSchedulesTest {
 
     private List<String> values(SimNode node, String key) {
         Future<ReadAnswer> read = get(node, key, null);
-        assertThat(read.cause()).isNull();
+        assertSucceeded(read);
         return read.result().versioned().values().stream()
                 .map(value -> value.value().asText())
                 .toList();
     }
 
-    /** Null when the list failed. */
+    /** Lists the keys, or returns null if the request fails. */
     private List<String> keys(SimNode node) {
         List<ListAnswer> page = new ArrayList<>();
         client.list(node, null, 10, page::add);
@@ -204,7 +205,7 @@ class ClockSchedulesTest {
         c.start();
         until(c::isUp);
 
-        // Its own copy alone would answer this before any member has been heard.
+        // With w=1 the node could acknowledge this before it has contacted any peer.
         Future<WriteAnswer> first =
                 write(c, "new", Value.text("v"), RequestOptions.NONE.with(RequestFields.W, QuorumLevel.ONE));
 
@@ -317,7 +318,7 @@ class ClockSchedulesTest {
         until(() -> c.process().coordinator().repair().hintedHandoff().waiting(b.id()) == 0);
     }
 
-    /** As an earlier version with a wrong clock has left it on one disk. */
+    /** Stores a record directly on one node, as an older release with a wrong clock might have left it. */
     private void leaveAt(SimNode node, String key, Versioned state) {
         assertThat(ask(node, new StorageMessages.Receive(List.of(Record.of(key, state))))
                         .succeeded())

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The scrub mends the files of running nodes, and a salvage those of stopped ones. */
+/** Recovery from corrupted files: the scrub repairs those of a running node, and a salvage those of a stopped one. */
 @Tag("long")
 class DamageSchedulesTest {
     private PurgeScript script;

@@ -28,12 +28,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Six nodes purge while one of them is dead, and nothing returns with it. */
+/**
+ * A cluster of six keeps purging tombstones while one member is dead, and that member resurrects nothing when it
+ * returns.
+ */
 @Tag("long")
 class DeadMemberSchedulesTest {
     private static final String NEWCOMER = "node7";
 
     private PurgeScript script;
+    /** Node 6, which most tests kill at some point. */
     private SimNode dead;
 
     private void found(String settings) {

@@ -19,7 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Sessions that nobody reads, in a cluster on virtual time. */
+/** Checks that a simulated cluster reclaims expired sessions even if nobody reads them. */
 @Tag("medium")
 class EndingSessionsTest {
     private static final long SECOND = 1_000_000_000L;
@@ -111,9 +111,9 @@ class EndingSessionsTest {
         }
 
         assertThat(acknowledged).isEqualTo(written);
-        // A minute's sessions, and those that wait until all clocks agree and for the next search.
+        // The count covers one minute of sessions, plus expired ones that wait out the clock skew and the next sweep.
         assertThat(keys.subList(2, 10)).allSatisfy(count -> assertThat(count).isBetween(300, 550));
-        // Nothing is left for the one that was away either.
+        // The hints for the dead member expire too.
         cluster.time().run(120 * SECOND);
         assertThat(cluster.nodes().subList(0, 2)).allSatisfy(any -> {
             assertThat(any.process().storage().keyCount()).isZero();

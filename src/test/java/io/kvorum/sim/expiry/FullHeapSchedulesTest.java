@@ -1,5 +1,6 @@
 package io.kvorum.sim.expiry;
 
+import static io.kvorum.testing.Futures.assertFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.port.Heap;
@@ -24,7 +25,7 @@ class FullHeapSchedulesTest {
         for (int i = 0; i < 60; i++) {
             script.tryWrite(script.a, "k" + i, VALUE, RequestOptions.NONE);
         }
-        assertThat(script.tryWrite(script.a, "new", VALUE, RequestOptions.NONE)).hasMessageContaining("heap");
+        assertThat(assertFailed(script.tryWrite(script.a, "new", VALUE, RequestOptions.NONE))).hasMessageContaining("heap");
 
         script.write("vertx/shop/members", "anna", PurgeScript.IF_ABSENT);
         script.write("lock:job", "held", PurgeScript.ttl(PurgeScript.IF_PRESENT, 30));

@@ -20,10 +20,10 @@ class HundredDaysTest {
     private static final int EACH_PER_DAY = 4;
     private static final String VALUE = "v".repeat(500);
 
-    /** A value with its key and clock. */
+    /** The size of a value with its key and vector clock. */
     private static final int BYTES_PER_KEY = 750;
 
-    /** The scrub reads each row of a live key: its record, hash, live row, and two of expiry. */
+    /** The scrub reads every row of a live key: its record, its hash, its live row and two expiry rows. */
     private static final int ROWS_PER_KEY = 5;
 
     private record Day(int number, int liveKeys, long bytes, long rowsRead) {}

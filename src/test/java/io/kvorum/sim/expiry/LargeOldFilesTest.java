@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The check of old files that hold many records, of which few have changed. */
+/**
+ * A node restarts on outdated files with many records, of which few have changed since. Checking them against the other
+ * replicas must be cheap, and must not resurrect purged keys.
+ */
 @Tag("long")
 class LargeOldFilesTest {
     private static final int FEW = LargeStore.KEYS / 10;
@@ -59,7 +62,7 @@ class LargeOldFilesTest {
         return node.process().coordinator().members();
     }
 
-    /** Yields how often the check named a key. */
+    /** Waits for the node to check its files, and returns how many keys were fetched meanwhile. */
     private int awaitCheck(SimNode node) {
         int before = store.mentions("fetch");
         assertThat(script.cluster.time().runUntil(() -> isChecking(node), 5 * PurgeScript.SECOND))

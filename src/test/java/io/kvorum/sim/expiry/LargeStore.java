@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** A cluster whose nodes hold enough records to compare digests, and which counts how often calls name those records. */
+/**
+ * A cluster preloaded with enough records that its nodes compare digests instead of single records. It counts how often
+ * the preloaded keys appear in calls between nodes, so that tests can bound the traffic.
+ */
 final class LargeStore {
     static final int KEYS = 1_200;
 
@@ -25,17 +28,19 @@ final class LargeStore {
     private static final int PAGE_RECORDS = 16;
 
     final PurgeScript script;
+    /** The preloaded records, as they were first written. */
     final List<Record> records;
-    /** Drops the calls that it selects. */
+    /** Selects the calls to drop. Tests may replace it at any time. */
     SimNetwork.Holder drops = (from, call, send) -> false;
 
+    /** The number of preloaded keys sent so far, by request path. */
     private final Map<String, Integer> mentions = new HashMap<>();
 
     LargeStore(EngineType engine, int founders, int spare) {
         this(engine, founders, spare, "{}");
     }
 
-    /** @param settings as for {@link PurgeScript} */
+    /** Starts the cluster with extra settings, in the format of {@link PurgeScript}, and preloads it. */
     LargeStore(EngineType engine, int founders, int spare, String settings) {
         script = new PurgeScript(engine, Tuning.AMPLE_MEMORY, founders, spare, settings, cluster -> {
             int diskPercent = engine == EngineType.DISK ? 100 : 0;
@@ -56,7 +61,7 @@ final class LargeStore {
         return drops.holds(from, call, send);
     }
 
-    /** How often the calls to this path below {@code /internal/} have named a planted key. */
+    /** Returns how often preloaded keys have appeared in calls to this path under {@code /internal/}. */
     int mentions(String path) {
         return mentions.getOrDefault("/internal/" + path, 0);
     }
@@ -71,7 +76,7 @@ final class LargeStore {
                 .toList();
     }
 
-    /** Stores the records on one node alone. */
+    /** Stores the records directly on one node, without replicating them. */
     void plant(SimNode node, List<Record> planted) {
         for (int from = 0; from < planted.size(); from += 100) {
             List<Record> part = planted.subList(from, Math.min(planted.size(), from + 100));

@@ -19,7 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The last check of every simulated cluster: values that are gone give up their bytes within a minute, and no longer count as keys. */
+/**
+ * The final check of every simulation: expired values must be freed within a minute, and each node's key count and
+ * quota usage must match its records.
+ */
 public final class PurgeAftermath {
     private static final long SECOND = 1_000_000_000L;
     private static final int PATIENCE_SECONDS = 60;
@@ -30,7 +33,10 @@ public final class PurgeAftermath {
         this.cluster = cluster;
     }
 
-    /** To be called once faults and writes are over. Members below the highest level promise less, and are left out. */
+    /**
+     * Runs the checks, after faults and writes have stopped. Members below the highest level guarantee less, so only
+     * their quota usage is checked.
+     */
     public void judge(List<SimNode> members) {
         long since = new SimClock(cluster.time()).wallMillis();
         long deadline = cluster.time().nowNanos() + PATIENCE_SECONDS * SECOND;
@@ -62,7 +68,7 @@ public final class PurgeAftermath {
                 || (state.latest().millis() <= since && Receipts.areWorthStripping(state));
     }
 
-    /** Values that have expired since the check began may still count. */
+    /** Compares the node's key count with a listing. Values that expired since the check began may still be counted. */
     private Optional<String> miscount(SimNode node) {
         long now = node.clock().wallMillis();
         long justExpired = records(node).stream()
@@ -86,7 +92,7 @@ public final class PurgeAftermath {
                 : Optional.of("counts " + counted + " keys and lists " + listed);
     }
 
-    /** All that the node holds. */
+    /** Returns all records that the node stores. */
     List<Record> records(SimNode node) {
         List<Record> records = new ArrayList<>();
         String cursor = null;

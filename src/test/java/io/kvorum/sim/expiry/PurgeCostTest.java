@@ -10,7 +10,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Counts how often calls between nodes name a key while it is purged. */
+/**
+ * Checks that the cost of purging a key does not grow with the cluster. The cost is how often the key appears in calls
+ * between nodes.
+ */
 @Tag("long")
 class PurgeCostTest {
     private static final int KEYS = 200;
@@ -20,9 +23,13 @@ class PurgeCostTest {
     private static final String BRISK = "{'tombstones':{'keepSeconds':12},'clock':{'maxSkewMs':1000},"
             + "'quorum':{'timeoutMs':500,'maxTimeoutMs':500},'cluster':{'vnodes':1}}";
 
-    /** Only reserved keys need voters, whose first election takes most of the time that founding a large cluster costs. */
+    /**
+     * Measures the cost. Only reserved keys need voters, so other runs skip their election, which dominates the startup
+     * of a large cluster.
+     */
     private static double mentionsPerKey(int nodes, boolean reserved) {
-        // With brisk settings, a reserved key is due before its delete is witnessed, and chance adds a refused attempt.
+        // With short periods, a reserved key is due before its delete is witnessed, and refused attempts would distort
+        // the count.
         String settings = reserved ? "{}" : BRISK;
         long[] mentions = new long[1];
         PurgeScript script =

@@ -1,5 +1,6 @@
 package io.kvorum.sim.expiry;
 
+import static io.kvorum.testing.Futures.assertFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.StorageMessages;
@@ -13,8 +14,8 @@ import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Receipts;
 import io.kvorum.version.Record;
 import io.kvorum.version.WriteId;
+import io.vertx.core.Future;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Expired values and tombstones give their room back. */
+/** Checks when the space of expired values and tombstones is reclaimed, and that an early purge resurrects nothing. */
 @Tag("medium")
 class PurgeSchedulesTest {
     private static final String TEN_DAYS = "{'tombstones':{'keepSeconds':864000}}";
@@ -82,11 +83,12 @@ class PurgeSchedulesTest {
         assertThat(script.copies("key")).hasSize(3);
     }
 
-    /** Evicts keys that were never cached until a node refuses, and yields the refusal. */
+    /** Fills the memory with tombstones by deleting keys that never existed, and returns the first refusal. */
     private static Throwable fill(PurgeScript script) {
         return IntStream.range(0, 200)
                 .mapToObj(i -> script.tryWrite(script.a, LONG_KEY + i, null, RequestOptions.NONE))
-                .filter(Objects::nonNull)
+                .filter(Future::failed)
+                .map(Future::cause)
                 .findFirst()
                 .orElseThrow();
     }
@@ -138,7 +140,7 @@ class PurgeSchedulesTest {
         fill(script);
         script.pass(40);
 
-        assertThat(script.tryWrite(script.a, "login", "v", RequestOptions.NONE))
+        assertThat(assertFailed(script.tryWrite(script.a, "login", "v", RequestOptions.NONE)))
                 .hasMessageContaining(
                         "Some of that space might not be reclaimed until you start or remove the node that is down: node3");
     }
@@ -148,7 +150,7 @@ class PurgeSchedulesTest {
         PurgeScript script = new PurgeScript(
                 EngineType.MEMORY, SMALL, "{'tombstones':{'keepSeconds':864000},'quorum':{'maxTimeoutMs':10000}}");
         script.put("key", "v");
-        // The comparison after the start would repair the replica.
+        // Wait out the anti-entropy run that follows startup, which would repair the replica.
         script.pass(25);
         script.cluster.network().holdBy((from, call, send) -> isCopyFor(script.c, call));
         script.delete("key");
@@ -172,7 +174,7 @@ class PurgeSchedulesTest {
     void tombstone_stays_while_a_hint_holds_its_value() {
         PurgeScript script = new PurgeScript(EngineType.MEMORY, SMALL, TEN_DAYS);
         script.cluster.network().holdBy((from, call, send) -> from.equals(script.b.id()) && isCopyFor(script.c, call));
-        assertThat(script.tryWrite(script.b, "key", "v", RequestOptions.NONE)).isNull();
+        script.write(script.b, "key", "v", RequestOptions.NONE);
         script.delete("key");
         fill(script);
         script.within(90, "other tombstones are purged", () -> script.isPurged(LONG_KEY + 0));

@@ -1,7 +1,9 @@
 package io.kvorum.sim.expiry;
 
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.request.WriteAnswer;
 import io.kvorum.testing.Requests;
 import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
@@ -28,7 +30,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Three or more simulated nodes, which a test fills, empties and rolls back. */
+/**
+ * A simulated cluster for scripted tests of expiry, purges and rollbacks. Its first three nodes are a, b and c, and
+ * requests go to node a unless a node is given. {@code -Dscript.log=true} prints every event.
+ */
 final class PurgeScript {
     static final long SECOND = 1_000_000_000L;
     static final RequestOptions IF_ABSENT = RequestOptions.NONE.with(RequestFields.IF_NONE_MATCH, ETags.ANY);
@@ -39,22 +44,27 @@ final class PurgeScript {
     final SimNode b;
     final SimNode c;
 
-    /** @param settings JSON with single quotes, over those of {@link SimSettings#purging} */
+    /** Starts three nodes. */
     PurgeScript(EngineType engine, MemorySettings memory, String settings) {
         this(engine, memory, 0, settings);
     }
 
-    /** @param spare so many further machines may {@link #join} */
+    /** Starts three nodes, and keeps spare ones for {@link #join}. */
     PurgeScript(EngineType engine, MemorySettings memory, int spare, String settings) {
         this(engine, memory, 3, spare, settings);
     }
 
-    /** @param founders so many of the first machines start at once */
+    /** Starts the founders, and keeps spare nodes for {@link #join}. */
     PurgeScript(EngineType engine, MemorySettings memory, int founders, int spare, String settings) {
         this(engine, memory, founders, spare, settings, unstarted -> {});
     }
 
-    /** @param prepare runs before any node starts */
+    /**
+     * Creates the cluster, and starts its founders.
+     *
+     * @param settings overrides for {@link SimSettings#purging}, as JSON with single quotes
+     * @param prepare adjusts the cluster before any node starts
+     */
     PurgeScript(
             EngineType engine,
             MemorySettings memory,
@@ -89,7 +99,7 @@ final class PurgeScript {
         start(a, b, c);
     }
 
-    /** Starts these nodes, and waits until all that run serve. */
+    /** Starts these nodes, if any, and waits until all running nodes serve requests. */
     void start(SimNode... nodes) {
         Stream.of(nodes).forEach(SimNode::start);
         within(60, "all nodes serve", () -> cluster.running().stream()
@@ -97,7 +107,7 @@ final class PurgeScript {
         pass(3);
     }
 
-    /** Starts the next spare machine, and waits until it is a member. */
+    /** Starts the next spare node, and waits until it is a member. */
     SimNode join() {
         SimNode node = cluster.nodes().stream()
                 .filter(spare -> !spare.wasStarted())
@@ -108,7 +118,9 @@ final class PurgeScript {
         return node;
     }
 
-    /** Waits until all nodes know that no member holds keys of others, and have saved that. */
+    /**
+     * Waits until every node has recorded on disk that all members have removed the keys that they no longer replicate.
+     */
     void awaitCleanupReports() {
         within(120, "all members have cleaned up", cluster::haveAllCleanedUp);
         pass(1);
@@ -116,8 +128,7 @@ final class PurgeScript {
 
     /** Removes a member, which keeps running. */
     void remove(SimNode node) {
-        assertThat(ask(node, new CoordinatorMessages.Leave(node.id(), true)).cause())
-                .isNull();
+        assertSucceeded(ask(node, new CoordinatorMessages.Leave(node.id(), true)));
         start();
     }
 
@@ -126,16 +137,19 @@ final class PurgeScript {
         cluster.network().link(other.id(), one.id()).cut = cut;
     }
 
-    /** Yields the failure, or null. A null value deletes. */
-    Throwable tryWrite(SimNode node, String key, String value, RequestOptions options) {
+    /** Writes the value, or deletes the key if it is null. Returns the completed future, which may have failed. */
+    Future<WriteAnswer> tryWrite(SimNode node, String key, String value, RequestOptions options) {
         return ask(
                         node,
-                        new CoordinatorMessages.Write(Requests.write(key, value == null ? null : Value.text(value), options, deadline(), false)))
-                .cause();
+                        new CoordinatorMessages.Write(Requests.write(key, value == null ? null : Value.text(value), options, deadline(), false)));
     }
 
     void write(String key, String value, RequestOptions options) {
-        assertThat(tryWrite(a, key, value, options)).as("the write of %s", key).isNull();
+        write(a, key, value, options);
+    }
+
+    void write(SimNode node, String key, String value, RequestOptions options) {
+        assertSucceeded(tryWrite(node, key, value, options), "the write of " + key);
     }
 
     void put(String key, String value) {
@@ -147,24 +161,23 @@ final class PurgeScript {
     }
 
     void expire(String key, long seconds) {
-        assertThat(ask(
+        assertSucceeded(ask(
                                 a,
-                                new CoordinatorMessages.Write(WriteRequest.patch(key, ttl(RequestOptions.NONE, seconds), deadline())))
-                        .cause())
-                .isNull();
+                                new CoordinatorMessages.Write(WriteRequest.patch(key, ttl(RequestOptions.NONE, seconds), deadline()))));
     }
 
     private long deadline() {
         return cluster.time().nowNanos() + 2 * SECOND;
     }
 
+    /** Sends a message to a node, and waits until it has succeeded or failed. */
     <A> Future<A> ask(SimNode node, BusMessage<A> question) {
         Future<A> answer = node.process().request(question, SimSettings.TIMEOUT_MILLIS);
         assertThat(cluster.time().runUntil(answer::isComplete, 10 * SECOND)).isTrue();
         return answer;
     }
 
-    /** The values that the running nodes hold of a key, expired ones included. */
+    /** Returns the key's values on all running nodes, including expired ones. */
     List<String> copies(String key) {
         return cluster.running().stream()
                 .flatMap(node -> node.state(key).values().stream())

@@ -1,5 +1,6 @@
 package io.kvorum.sim.expiry;
 
+import static io.kvorum.testing.Futures.assertFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.request.RequestOptions;
@@ -7,6 +8,7 @@ import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.quota.Quota;
 import io.kvorum.storage.quota.QuotaUsage;
+import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -15,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Deleted and expired keys give their quota back, long before their tombstones would go otherwise. */
+/** Deleted and expired keys free a full quota long before their tombstones would normally be purged. */
 @Tag("medium")
 class QuotaSchedulesTest {
     private static final int LIMIT = 6_000;
@@ -35,13 +37,13 @@ class QuotaSchedulesTest {
         return node.process().storage().quotas().usage(0);
     }
 
-    /** Stores jobs and ends each, until one is refused. Yields the refusal. */
+    /** Writes jobs, and deletes or expires each, until the quota refuses one. Returns the refusal. */
     private static Throwable fill(PurgeScript script, RequestOptions options, Consumer<String> end) {
         for (int i = 0; i < 100; i++) {
-            Throwable refusal = script.tryWrite(script.a, JOB + i, "v", options);
-            if (refusal != null) {
-                assertThat(refusal).hasMessageContaining("Quota exceeded");
-                return refusal;
+            Future<?> write = script.tryWrite(script.a, JOB + i, "v", options);
+            if (write.failed()) {
+                assertThat(write.cause()).hasMessageContaining("Quota exceeded");
+                return write.cause();
             }
             end.accept(JOB + i);
         }
@@ -100,12 +102,12 @@ class QuotaSchedulesTest {
         for (int i = 0; usage(script.a).usedBytes() < LIMIT / 2; i++) {
             script.delete(JOB + i);
         }
-        assertThat(script.tryWrite(script.a, "jobs/huge", "v".repeat(LIMIT), RequestOptions.NONE))
+        assertThat(assertFailed(script.tryWrite(script.a, "jobs/huge", "v".repeat(LIMIT), RequestOptions.NONE)))
                 .hasMessageContaining("Quota exceeded");
         script.pass(40);
         assertThat(script.isPurged(JOB + 0)).isFalse();
 
-        assertThat(script.tryWrite(script.a, "jobs/large", "v".repeat(LIMIT / 2), RequestOptions.NONE))
+        assertThat(assertFailed(script.tryWrite(script.a, "jobs/large", "v".repeat(LIMIT / 2), RequestOptions.NONE)))
                 .hasMessageContaining("Quota exceeded");
 
         awaitEmptyQuota(script);

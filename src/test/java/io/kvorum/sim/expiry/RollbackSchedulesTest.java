@@ -1,5 +1,6 @@
 package io.kvorum.sim.expiry;
 
+import static io.kvorum.testing.Futures.assertFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.CoordinatorMessages;
@@ -27,14 +28,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nodes start on copies of their files that were taken while they ran. */
+/**
+ * Nodes restart from outdated backups of their files. They must detect the rollback, and set aside values that have
+ * been purged since.
+ */
 @Tag("long")
 class RollbackSchedulesTest {
     private static final MemorySettings SMALL = new MemorySettings(4_000, 1 << 20, 0, 0, 2_048);
 
     private PurgeScript script;
 
-    /** Yields files of the second node with one key that stays, and one that has been deleted and purged since. */
+    /** Returns a backup of node b with two keys: "kept" still exists, and "used" has since been deleted and purged. */
     private Map<String, byte[]> filesFromBeforePurge(EngineType engine, String policy, boolean reserved) {
         script = new PurgeScript(engine, Tuning.AMPLE_MEMORY, 2, "{'conflicts':'" + policy + "'}");
         RequestOptions options = reserved ? PurgeScript.IF_ABSENT : RequestOptions.NONE;
@@ -91,10 +95,9 @@ class RollbackSchedulesTest {
         script.pass(5);
 
         assertThat(setAside(script.b)).isEmpty();
-        assertThat(script.tryWrite(script.b, "used", "new", RequestOptions.NONE))
+        assertThat(assertFailed(script.tryWrite(script.b, "used", "new", RequestOptions.NONE)))
                 .hasMessageContaining("started with outdated data");
-        assertThat(script.tryWrite(script.b, "unused", "new", RequestOptions.NONE))
-                .isNull();
+        script.write(script.b, "unused", "new", RequestOptions.NONE);
         script.startAll();
         assertThat(script.copies("used")).isEmpty();
     }
@@ -267,7 +270,7 @@ class RollbackSchedulesTest {
         requireSetAside();
     }
 
-    /** The node hears that its files are old at once, and the member list only later. */
+    /** The node learns immediately that its files are outdated, but gets the member list only later. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void files_of_a_node_that_was_alone_are_checked_by_the_present_members(boolean crashes) {
@@ -347,7 +350,9 @@ class RollbackSchedulesTest {
         assertThat(script.cluster.coverage().times("old values kept in doubt")).isOne();
     }
 
-    /** The third node dies for good before its successor has anything. Returns once the second node runs on its old files. */
+    /**
+     * Node c dies permanently before its successor has received anything. Returns once node b runs on its old files.
+     */
     private void rollBackDuringHandoverWithoutSource() {
         rollBackSecondNode(filesFromBeforePurge(EngineType.MEMORY, "lww", false));
         script.c.kill();
@@ -409,14 +414,14 @@ class RollbackSchedulesTest {
         script.b.start();
         script.pass(3);
 
-        assertThat(script.tryWrite(script.b, "used", "new", RequestOptions.NONE.with(RequestFields.W, QuorumLevel.ONE)))
+        assertThat(assertFailed(script.tryWrite(script.b, "used", "new", RequestOptions.NONE.with(RequestFields.W, QuorumLevel.ONE))))
                 .hasMessageContaining("started with outdated data");
         script.cluster.network().healAll();
         script.start();
         requireSetAside();
     }
 
-    /** At the first level no member list says that all members have taken over from a node that has left. */
+    /** At level 1 the member list does not record that the handover from a departed node has finished. */
     @Test
     void rebuilt_node_takes_no_purged_value_from_a_node_that_has_left() {
         script = new PurgeScript(EngineType.MEMORY, Tuning.AMPLE_MEMORY, 1, "{'cluster':{'maxLevel':1}}");

@@ -1,9 +1,9 @@
 package io.kvorum.sim.expiry;
 
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.CoordinatorMessages;
-import io.kvorum.failure.KvorumException;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.ReadRequest;
 import io.kvorum.request.RequestOptions;
@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which members a node of six needs at its start, on its latest files or on old ones. */
+/**
+ * A restarted node serves its data only after other members vouch that its files are not outdated. The tests check
+ * which members it needs for that in a cluster of six.
+ */
 @Tag("long")
 class VouchingSchedulesTest {
     private PurgeScript script;
@@ -30,7 +33,7 @@ class VouchingSchedulesTest {
     private SimNode fifth;
     private SimNode sixth;
 
-    /** A key of the first three nodes. */
+    /** A key whose replicas are a, b and c. */
     private String key;
 
     private void found(String settings) {
@@ -50,8 +53,8 @@ class VouchingSchedulesTest {
                 .orElseThrow();
     }
 
-    private KvorumException refusal(SimNode node) {
-        return node.process().coordinator().members().readGate().refusal(key);
+    private boolean refusesReads(SimNode node) {
+        return node.process().coordinator().members().readGate().refusal(key) != null;
     }
 
     private Map<String, byte[]> filesFromBeforePurge() {
@@ -78,7 +81,7 @@ class VouchingSchedulesTest {
         long deadline = script.cluster.time().nowNanos() + 2 * PurgeScript.SECOND;
         Future<ReadAnswer> read =
                 script.ask(script.a, new CoordinatorMessages.Read(new ReadRequest(key, RequestOptions.NONE, deadline)));
-        assertThat(read.cause()).isNull();
+        assertSucceeded(read);
         assertThat(Versions.text(read.result().versioned())).isEqualTo("v");
         script.write(key, "w", policy.equals("lww") ? PurgeScript.IF_PRESENT : RequestOptions.NONE);
     }
@@ -112,7 +115,7 @@ class VouchingSchedulesTest {
         for (int start = 1; start <= 2; start++) {
             script.a.start();
             script.pass(5);
-            assertThat(refusal(script.a)).as("the refusal at start %d", start).isNotNull();
+            assertThat(refusesReads(script.a)).as("the refusal at start %d", start).isTrue();
             script.a.kill();
         }
 
@@ -140,7 +143,7 @@ class VouchingSchedulesTest {
         script.a.start();
         script.pass(5);
 
-        assertThat(refusal(script.a)).as("the refusal to serve its old files").isNotNull();
+        assertThat(refusesReads(script.a)).as("the refusal to serve its old files").isTrue();
         script.cluster.network().healAll();
         script.start();
         script.pass(15);
@@ -168,11 +171,9 @@ class VouchingSchedulesTest {
         script.cluster.running().forEach(other -> script.cut(script.a, other, true));
         script.a.start();
         script.within(30, "the start", script.a::isUp);
-        assertThat(script.ask(
+        assertSucceeded(script.ask(
                                 script.a,
-                                new CoordinatorMessages.Learn(script.b.process().topology()))
-                        .cause())
-                .isNull();
+                                new CoordinatorMessages.Learn(script.b.process().topology())));
     }
 
     @Test
@@ -188,7 +189,7 @@ class VouchingSchedulesTest {
 
         script.a.start();
         script.pass(2);
-        script.within(30, "the end of the check", () -> refusal(script.a) == null);
+        script.within(30, "the end of the check", () -> !refusesReads(script.a));
 
         assertThat(script.copies(key)).isEmpty();
         assertThat(script.cluster.coverage().times("old files checked")).isOne();
@@ -214,7 +215,7 @@ class VouchingSchedulesTest {
         script.a.start();
         script.pass(5);
 
-        assertThat(script.tryWrite(script.b, other, null, RequestOptions.NONE)).isNull();
+        script.write(script.b, other, null, RequestOptions.NONE);
         script.pass(90);
 
         assertThat(script.b.process().coordinator().purges().heldBackBytes())
