@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Following one key involves only its replicas, in clusters that have more members than that. */
+/** Checks that watching a single key involves only its replicas, however many other members the cluster has. */
 @Tag("medium")
 class KeyWatchSchedulesTest {
     private static final String KEY = "a/key";
@@ -94,7 +94,7 @@ class KeyWatchSchedulesTest {
         kill(replicas.subList(1, 3));
         script.until("the end of the stream", () -> !follower.isConnected());
 
-        assertThat(follower.lastFailure()).isEqualTo(FailureCode.READ_QUORUM_UNAVAILABLE);
+        assertThat(follower.lastFailure()).contains(FailureCode.READ_QUORUM_UNAVAILABLE);
     }
 
     @Test

@@ -15,12 +15,13 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Kills any number of members that are not replicas of a key, in a cluster at rest. One follower of the key comes before that and one after,
- * and both must hear every write without a break.
+ * Checks that watching a key needs only the key's replicas. It kills a random number of other members of a stable
+ * cluster. One follower connects before the outage and one during it, and both must receive every write without
+ * interruption.
  */
 final class LastingOutage {
     private static final long SECOND = 1_000_000_000L;
-    /** Long enough for the survivors to find that they are isolated, and for a periodic mark. */
+    /** Long enough for the survivors to detect that they are isolated, and for a periodic mark. */
     private static final long OUTAGE_NANOS = 5 * SECOND;
 
     private final SimCluster cluster;
@@ -36,7 +37,7 @@ final class LastingOutage {
         this.key = "a/last" + random.nextInt(1_000);
     }
 
-    /** @param how how the key is written */
+    /** Runs the check, and leaves the killed members down. */
     void judge(List<SimNode> members, How how) {
         SimNode serving = members.get(random.nextInt(members.size()));
         List<SimNode> replicas = cluster.replicas(serving.process().topology(), key);
@@ -57,7 +58,7 @@ final class LastingOutage {
         follow(replicas.get(random.nextInt(replicas.size())));
         write(replicas.get(0), how);
         for (SimFollower follower : followers) {
-            require(follower.isConnected() && follower.lastFailure() == null, "was told " + follower.lastFailure());
+            require(follower.isConnected() && follower.lastFailure().isEmpty(), "was told " + follower.lastFailure().orElse(null));
         }
     }
 
@@ -89,7 +90,9 @@ final class LastingOutage {
                 "has not heard " + write);
     }
 
-    /** Waits for less than the time between two marks, so that the periodic one cannot cover up a missing notice. */
+    /**
+     * Waits for less than the interval between two marks, so that a periodic mark cannot hide a missing notification.
+     */
     private void await(BooleanSupplier condition, String otherwise) {
         require(cluster.time().runUntil(condition, SECOND), otherwise);
     }

@@ -23,10 +23,23 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The mirror of one follower: applies its events, and judges each against the {@link WatchedWrites}. */
+/**
+ * Checks the events that one follower receives. It applies them to a <em>mirror</em>, the copy of the watched keys that
+ * a real client would keep, and compares that with the history in {@link WatchedWrites}:
+ *
+ * <ul>
+ *   <li>Every value comes from a write that was not refused.
+ *   <li>Events never go back to an older value.
+ *   <li>At each {@code synced}, the mirror reflects all writes acknowledged before the event's mark began.
+ *   <li>Once the cluster is quiescent, the mirror equals the replicas.
+ * </ul>
+ *
+ * <p>A <em>mark</em> is the barrier with which a node proves that it has seen all acknowledged writes. A value's length
+ * is the number of the write that stored it.
+ */
 public final class MirrorJudge {
     private static final long MILLI = 1_000_000;
-    /** A mark takes 10 seconds at the most, and is told for less than 5 after that. */
+    /** A mark takes at most 10 seconds, and is reported for less than 5 seconds after that. */
     private static final long OLDEST_MARK_NANOS = 15_000 * MILLI;
 
     private final SimCluster cluster;
@@ -35,20 +48,24 @@ public final class MirrorJudge {
     private final KeyFilter filter;
     private final Map<String, List<ListedValue>> mirror = new TreeMap<>();
     private final Map<String, Past> pasts = new HashMap<>();
-    /** The keys that a resync has not named yet. */
+    /** The mirrored keys that the current resync has not sent yet. Those that remain at {@code synced} are removed. */
     private final Set<String> unnamed = new TreeSet<>();
-    /** The follower must hear of the writes that begin from then on; of all when it was sent the state. */
+    /**
+     * The follower must receive all writes that start at or after this time. Zero once it has been sent the full state.
+     */
     private long startNanos = WatchedWrites.NEVER;
 
-    /** What the follower was shown of a key. */
+    /** What the follower has received for one key, kept to detect events that go back in time. */
     private static final class Past {
+        /** When this history began. A later loss of data invalidates it. */
         private final long sinceNanos;
-        /** The writes whose values the follower was told are gone, and when. */
+        /** When the follower learned that a value was gone, by write number. */
         private final Map<Integer, Long> gone = new HashMap<>();
 
-        /** With which timestamp each write was last shown. */
+        /** The timestamp with which each value was last received, by write number. */
         private final Map<Integer, HybridTimestamp> timestamps = new HashMap<>();
 
+        /** The value received last, or null before the first. */
         private ListedValue latest;
 
         Past(long sinceNanos) {
@@ -63,14 +80,14 @@ public final class MirrorJudge {
         this.filter = filter;
     }
 
-    /** The numbers of the writes whose values the mirror holds. */
+    /** Returns the numbers of the writes whose values the mirror holds for the key. */
     public Set<Integer> shown(String key) {
         Set<Integer> numbers = new TreeSet<>();
         mirror.getOrDefault(key, List.of()).forEach(value -> numbers.add(value.bytes()));
         return numbers;
     }
 
-    /** The store itself may go back now, so what was shown before binds nobody. */
+    /** Forgets earlier events, for when the store itself may legitimately go back to older values. */
     void forgetPast() {
         pasts.clear();
     }
@@ -80,7 +97,7 @@ public final class MirrorJudge {
         startNanos = 0;
     }
 
-    /** @param values empty for a delete or an end */
+    /** Applies and checks a change. The values are empty for a delete or an expiry. */
     void changed(String key, List<ListedValue> values) {
         require(filter.matches(key), Promise.NO_VALUE_OUT_OF_NOWHERE, "does not follow " + key);
         Past past = pasts.get(key);
@@ -96,8 +113,8 @@ public final class MirrorJudge {
             judge(key, value, past);
         }
         for (ListedValue value : before) {
-            // The put that tells of a sibling's end carries no time, so a node with a slower clock may show that
-            // sibling again.
+            // The put event that reports a sibling's expiry carries no time, so a node with a slower clock may send
+            // that sibling again.
             boolean mayReturn = !isLww()
                     && !values.isEmpty()
                     && mayHaveExpired(writes.of(key).get(value.bytes() - 1));
@@ -111,7 +128,7 @@ public final class MirrorJudge {
         Write write = writes.of(key).get(value.bytes() - 1);
         require(!write.refused, Promise.NO_REFUSED_WRITE_APPEARS, "is shown " + write + " of " + key);
         Long goneNanos = past.gone.remove(write.number);
-        // A forwarding node may apply a plain write twice during its call, which is a new version and no step back.
+        // A forwarding node that retries a plain write may apply it twice. That is a new version, not a regression.
         HybridTimestamp shownBefore = past.timestamps.put(write.number, value.timestamp());
         boolean isRepeat = cluster.tuning().repeatsWrites()
                 && isLww()
@@ -123,7 +140,8 @@ public final class MirrorJudge {
                 goneNanos == null || isRepeat || (mayHaveExpired(write) && wasClockSetBackSince(write.beganNanos)),
                 Promise.EVENTS_NEVER_GO_BACK,
                 "is shown " + write + " of " + key + " again");
-        // A later round gives a value its own timestamp and keeps the ETag, by which alone watches tell a change.
+        // A later Paxos round gives a value a new timestamp but keeps its ETag, and watches detect changes only by
+        // ETag.
         boolean repeatsEarlierRound = write.how.conditional()
                 && past.latest != null
                 && past.latest.bytes() == value.bytes()
@@ -140,18 +158,23 @@ public final class MirrorJudge {
         past.latest = value;
     }
 
-    /** Reads show an ended value again then, and so do watches. */
+    /** After a clock is set back, reads may return an expired value again, and so may watches. */
     private boolean wasClockSetBackSince(long nanos) {
         return cluster.nodes().stream().anyMatch(node -> node.clock().wasSetBackSince(nanos));
     }
 
-    /** After a purge, an older write that nobody had seen may show. */
+    /**
+     * Whether a write of this age may have been purged, after which an older write that nobody had seen can surface.
+     */
     private boolean mayBeForgotten(HybridTimestamp written) {
         int keepSeconds = cluster.settings().keepSeconds();
         return keepSeconds > 0 && nowMillis() - written.millis() > keepSeconds * 500L;
     }
 
-    /** Drops what a resync left out. It may lack a key whose delete had an unknown outcome, so that value may come again. */
+    /**
+     * Removes the keys that a resync left out. Their values may legitimately return, because a resync can omit a key
+     * whose delete had an unknown outcome.
+     */
     void synced() {
         unnamed.forEach(mirror::remove);
         unnamed.clear();
@@ -159,10 +182,10 @@ public final class MirrorJudge {
     }
 
     /**
-     * Judges the mirror at a {@code synced}.
+     * Checks that the mirror is as current as a {@code synced} event claims.
      *
-     * @param cameNanos the mark began after this
-     * @param sentNanos the event was made after this
+     * @param cameNanos when the follower connected; the event's mark began later
+     * @param sentNanos when the follower polled; the event was created later
      */
     void requireSynced(WatchEvent.Synced synced, long cameNanos, long sentNanos) {
         long endsMillis = WatchId.decode(synced.id(), filter).endsMillis();
@@ -203,7 +226,7 @@ public final class MirrorJudge {
         return shown.state != null && replaces(by.state, shown);
     }
 
-    /** Whether the mirror has the write's value, or a reason not to. */
+    /** Whether the mirror has the write's value, or may lack it because it was deleted, replaced or has expired. */
     private boolean has(String key, Write write) {
         if (write.how.deletes() || shown(key).contains(write.number) || mayHaveExpired(write)) {
             return true;
@@ -221,7 +244,9 @@ public final class MirrorJudge {
         return write.beganNanos - 3 * SimSettings.MAX_SKEW_MILLIS * MILLI < unknown.endedNanos;
     }
 
-    /** By dots, because an answer shows a value that has ended as a tombstone. */
+    /**
+     * Whether the state supersedes the write. Compares dots, because a response shows an expired value as a tombstone.
+     */
     private boolean replaces(Versioned state, Write write) {
         Versioned both = write.state.merge(state, cluster.settings().policy());
         return write.state.values().stream()
@@ -229,7 +254,7 @@ public final class MirrorJudge {
                 .anyMatch(value -> both.hasReplaced(value.dot()) || hasLostTie(value, state));
     }
 
-    /** A repeat that finds another write with its own timestamp is not stored, and is reported as replaced at once. */
+    /** A retry that finds another write with the same timestamp is not stored, and is reported as already replaced. */
     private static boolean hasLostTie(Sibling reported, Versioned other) {
         return reported.dot().equals(Dot.NONE) && reported.timestamp().equals(other.maxTimestamp());
     }
@@ -243,7 +268,7 @@ public final class MirrorJudge {
         return write.how.ttlMillis() > 0 && ageMillis + 2 * skewMillis() + 2 >= write.how.ttlMillis();
     }
 
-    /** All is quiet, and the replicas of the key together show these values. */
+    /** Checks that the mirror equals the merged values of the key's replicas. The cluster must be quiescent. */
     void requireEqual(String key, List<Sibling> values) {
         Set<Integer> held = new TreeSet<>();
         values.forEach(value -> held.add(WatchedWrites.numberOf(value)));

@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a sick node says of itself, and how long requests wait for it, in simulated time. All requests go to node1. */
+/**
+ * Checks how a sick node diagnoses itself, and how long requests wait for it, in simulated time. All requests go to
+ * node 1.
+ */
 @Tag("medium")
 class SickNodeSchedulesTest {
     private static final String KEY = "a/key";

@@ -21,13 +21,18 @@ import io.kvorum.sim.runtime.SimTime;
 import io.kvorum.storage.journal.KeyFilter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** A client that follows keys through one node after the other. It pulls events, and hands them to its {@link MirrorJudge}. */
+/**
+ * A simulated watch client. It connects to one node at a time, polls for events, and passes them to its
+ * {@link MirrorJudge}. After a reconnect it resumes from its last event id.
+ */
 public final class SimFollower {
     private static final long MILLI = 1_000_000;
+    /** A node must send {@code synced}, {@code stale} or {@code error} at least this often. */
     private static final long SILENCE_NANOS = 5_010 * MILLI;
     private static final long TIMEOUT_MILLIS = 15_000;
     private static final long HOP_NANOS = 100_000;
@@ -36,14 +41,16 @@ public final class SimFollower {
     private final String name;
     private final WatchRequest request;
     private final MirrorJudge judge;
+    /** The events received since the last {@link #takeHeard}. */
     private final List<String> heard = new ArrayList<>();
     private Predicate<WatchEvent> breaksAfter = event -> false;
+    /** False after {@link #expectLosses}. */
     private boolean isJudged = true;
     private boolean isPaused;
     private String id;
     private long syncedNanos = -1;
     private FailureCode lastFailure;
-    /** Null while it is away. */
+    /** The current connection, or null while disconnected. */
     private Stream stream;
 
     public SimFollower(SimCluster cluster, WatchedWrites writes, String name, WatchRequest request) {
@@ -61,17 +68,20 @@ public final class SimFollower {
         return stream != null;
     }
 
-    /** When it last heard {@code synced}; negative before. */
+    /** Returns when the last {@code synced} arrived, or a negative number if none has. */
     public long syncedNanos() {
         return syncedNanos;
     }
 
-    /** The id with which it would resume; null before it has one. */
+    /** Returns the event id to resume from, or null if there is none yet. */
     String id() {
         return id;
     }
 
-    /** Takes the other one's journal positions into its id. Up to 0.5.0, the id of a key named all members, like that of a prefix. */
+    /**
+     * Copies another follower's journal positions into this one's id. This imitates releases up to 0.5.0, in which the
+     * id for a single key listed all members, like that for a prefix.
+     */
     void adoptPositionsOf(SimFollower other) {
         id = WatchId.decode(other.id, other.filter()).encode(filter());
     }
@@ -80,29 +90,32 @@ public final class SimFollower {
         return new KeyFilter(request.prefix(), request.exact());
     }
 
-    /** The code of the last refusal, {@code stale} or {@code error}; null before. */
-    FailureCode lastFailure() {
-        return lastFailure;
+    /** Returns the code of the last refusal, {@code stale} or {@code error}, if there was one. */
+    Optional<FailureCode> lastFailure() {
+        return Optional.ofNullable(lastFailure);
     }
 
-    /** The events since the last call, as in {@code put a/1=2}. Of several {@code synced} or {@code stale} in a row it keeps one. */
+    /**
+     * Returns the events since the last call, such as {@code put a/1=2} for the second write of {@code a/1}.
+     * Consecutive {@code synced} or {@code stale} events are collapsed into one.
+     */
     public List<String> takeHeard() {
         List<String> taken = List.copyOf(heard);
         heard.clear();
         return taken;
     }
 
-    /** The connection breaks behind each event that passes this test. */
+    /** Disconnects after each event that matches the predicate. */
     void breakAfter(Predicate<WatchEvent> test) {
         breaksAfter = test;
     }
 
-    /** For a store that may lose acknowledged writes: only silence and the final mirror are judged. */
+    /** Turns off the checks of event order and of {@code synced}, for runs that may lose acknowledged writes. */
     void expectLosses() {
         isJudged = false;
     }
 
-    /** Asks for no more events until {@link #resume}. */
+    /** Stops polling until {@link #resume}. */
     void pause() {
         isPaused = true;
     }
@@ -117,7 +130,7 @@ public final class SimFollower {
         }
     }
 
-    /** Follows through this node, from the last id on. */
+    /** Connects to this node, and resumes from the last event id. */
     public void connect(SimNode node) {
         leave();
         if (node.isRunning()) {
@@ -178,14 +191,17 @@ public final class SimFollower {
         judge.changed(entry.key(), entry.values());
     }
 
-    /** One connection. */
+    /** One connection to one incarnation of a node. */
     private final class Stream {
         private final SimNode node;
         private final SimProcess incarnation;
         private final long cameNanos = now();
+        /** True from connecting with an event id until the first {@code resync} or {@code synced}. */
         private boolean resumes = id != null;
+        /** The number that the node assigned to this follower, or 0 until it has responded. */
         private long number;
         private boolean isPulling;
+        /** The time from which {@link #SILENCE_NANOS} is measured. */
         private long signalledNanos;
 
         Stream(SimNode node) {
@@ -226,7 +242,7 @@ public final class SimFollower {
                 end();
                 return;
             }
-            // A node that loses power resets no connection.
+            // A node that loses power does not reset its connections, so only a timeout ends the wait.
             SimTime.Cancel timeout = cluster.time().after(TIMEOUT_MILLIS * MILLI, () -> {
                 requireNoSilence();
                 end();
@@ -282,7 +298,7 @@ public final class SimFollower {
 
         private void take(WatchEvent event, long askedNanos) {
             id = event.id() == null ? id : event.id();
-            // Reads by an old member list, or of a disk whose loss nobody has noticed, promise nothing.
+            // Reads guarantee nothing with an outdated member list, or while the loss of a disk is undetected.
             boolean isStrict = isJudged && cluster.knowsNewestMembers(node) && !cluster.mayMissLoss();
             if (!isStrict) {
                 judge.forgetPast();

@@ -7,6 +7,7 @@ import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Checks the memory accounting of a view, a node's copy of the keys that its followers watch. */
 class ViewMemoryTest {
     private static long bytesOfEmptyView(int nodes) {
         WatchScript script = new WatchScript(SimSettings.of(nodes), new JsonObject());

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What followers of a simulated cluster hear while nothing goes wrong. */
+/** Checks the events that followers receive from a simulated cluster without faults. */
 @Tag("medium")
 class WatchEventsTest {
     private final WatchScript script = new WatchScript();

@@ -17,13 +17,17 @@ import io.kvorum.sim.watch.WatchedWrites.How;
 import io.kvorum.version.Versioned;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Followers in a simulation, and the writes of their keys. An event takes a millisecond or two, so calls at random times would hardly ever
- * meet each other or a fault. They come in bursts instead, some right at each fault, and single calls between nodes are held up or lost.
+ * The watch workload: a few followers, and writes to the keys that they watch.
+ *
+ * <p>An event takes a millisecond or two, so writes at random times would rarely overlap with each other or with a
+ * fault. They are sent in bursts instead, some at the start and end of each fault. The workload also delays and drops
+ * single calls between nodes.
  */
 public final class WatchLoad {
     private static final long MILLI = 1_000_000;
@@ -31,7 +35,7 @@ public final class WatchLoad {
     private static final int BURSTS = 60;
     private static final int FOLLOWERS = 4;
     private static final long RECONNECT_NANOS = 150 * MILLI;
-    /** Longer than the time between two marks, and than the longest pause between two reads of a key. */
+    /** Longer than the interval between two marks, and than the longest backoff between two reads of a key. */
     private static final long QUIET_NANOS = 5 * SECOND;
 
     private static final int LONGEST_TTL_MILLIS = 6_000;
@@ -44,17 +48,26 @@ public final class WatchLoad {
     private final Random random;
     private final WatchedWrites writes;
     private final List<SimFollower> followers = new ArrayList<>();
+    /** The probability that a replication call is dropped. Like the rates below, it is chosen once per run. */
     private final double lostCopies;
+    /** The probability that a watch, replication or read call is delayed. */
     private final double lateCalls;
+    /** The share of writes that are deletes. */
     private final double deletes;
+    /** The share of puts that have a TTL. */
     private final double ends;
+    /** The probability that an odd-numbered follower disconnects after an event. */
     private final double breaks;
+    /** The probability that a burst picks its key from the three hot keys. */
     private final double hotKeys;
-    /** Answers all reads last; null without such a node. */
+    /** A node that receives all reads late, or null if this run has none. */
     private final SimNode laggard;
 
+    /** The number of scheduled tasks that have not run yet. */
     private int unfinished;
+    /** Set by {@link #end}. */
     private boolean isCalm;
+    /** Set when the followers have disconnected permanently. */
     private boolean haveFollowersLeft;
 
     public WatchLoad(SimCluster cluster, WatchPlan plan, Random random) {
@@ -81,7 +94,7 @@ public final class WatchLoad {
         WatchRequest request =
                 new WatchRequest(prefix, !prefix.endsWith("/"), random.nextInt(4) > 0, random.nextBoolean(), null);
         SimFollower follower = new SimFollower(cluster, writes, "follower" + number, request);
-        // Half of them keep their streams, for a new stream hides what an old one would have missed.
+        // Half of the followers stay connected, because a reconnect would hide events that the old connection missed.
         follower.breakAfter(event -> number % 2 == 1 && !isCalm && chance(breaks));
         if (plan.losesWrites()) {
             follower.expectLosses();
@@ -89,12 +102,14 @@ public final class WatchLoad {
         return follower;
     }
 
-    /** To be called at the moment from which the times of the faults count. */
+    /**
+     * Schedules the workload. Call this when the fault schedule starts, because its times are relative to that moment.
+     */
     public void begin(long lengthMillis) {
         begin(lengthMillis, BURSTS);
     }
 
-    /** The same with another number of bursts at random times. */
+    /** Like {@link #begin(long)}, with the given number of randomly timed bursts. */
     public void begin(long lengthMillis, int bursts) {
         cluster.network().holdBy(this::holds);
         if (chance(0.4)) {
@@ -116,12 +131,13 @@ public final class WatchLoad {
         return unfinished == 0;
     }
 
-    /** The faults are over. */
+    /** Stops injecting drops, random delays and disconnects, and resumes paused followers. */
     public void end() {
         isCalm = true;
         followers.forEach(SimFollower::resume);
     }
 
+    /** Returns true if it drops or delays the call. Also checks that older builds get no watch calls. */
     private boolean holds(String from, Wire.Call call, Runnable send) {
         SimNode to = cluster.nodeAt(call.address());
         boolean isOfWatch = WATCH_CALLS.contains(call.path());
@@ -163,10 +179,12 @@ public final class WatchLoad {
     private boolean isRefused(SimFollower follower) {
         return plan.isShortOfMemory()
                 && !follower.isConnected()
-                && follower.lastFailure() == FailureCode.PREFIX_TOO_LARGE;
+                && follower.lastFailure().equals(Optional.of(FailureCode.PREFIX_TOO_LARGE));
     }
 
-    /** Writes of one key or of many, while a follower may pause or change its node. */
+    /**
+     * Schedules a burst of writes to one key or to many. Meanwhile a follower may pause, or reconnect to another node.
+     */
     public void burst() {
         String key = anyKey();
         boolean spreads = chance(0.15);
@@ -196,7 +214,10 @@ public final class WatchLoad {
         writes.begin(anyNode(), key, isConditional ? how.w(null).conditionally() : how);
     }
 
-    /** Waits until all is quiet, and compares the mirrors with what the replicas hold. Nothing is read for that. */
+    /**
+     * Waits for quiescence, and compares each mirror with the replicas. It inspects their storage directly, because a
+     * read could repair them.
+     */
     public void judgeEnd(SimNode member) {
         cluster.time().run((LONGEST_TTL_MILLIS + SimSettings.MAX_SKEW_MILLIS) * MILLI);
         long deadline = cluster.time().nowNanos() + FaultPlayer.RECOVERS_WITHIN;

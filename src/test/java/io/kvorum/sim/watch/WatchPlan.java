@@ -15,11 +15,11 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * What a seed of the simulation with followers draws.
+ * The plan for one simulation of watches, generated from a seed.
  *
- * @param watchBytes {@code limits.watchBytes}
- * @param losesWrites whether the faults may take acknowledged writes from the store, which then goes back
- * @param hasZones whether the nodes are in three zones, in turn
+ * @param watchBytes the value of {@code limits.watchBytes}
+ * @param losesWrites whether the faults may destroy acknowledged writes, so that keys go back to older values
+ * @param hasZones whether the nodes are assigned to three zones round-robin
  */
 public record WatchPlan(
         SimSettings settings,
@@ -29,7 +29,7 @@ public record WatchPlan(
         boolean losesWrites,
         boolean hasZones) {
     private static final long AMPLE_BYTES = 1 << 20;
-    /** The least holds one view without its values, and journals of eight keys. */
+    /** The smallest limit fits one view without its values, and journals of eight keys. */
     private static final List<Long> WATCH_BYTES = List.of(8_192L, 12_000L, AMPLE_BYTES, AMPLE_BYTES);
 
     private static final int MAX_NODES = 5;
@@ -40,8 +40,9 @@ public record WatchPlan(
     private static final Set<Kind> BRING_BACK_OLD_RECORDS = Set.of(Kind.OLD_DISK, Kind.BIT_FLIP);
 
     /**
-     * Every twelfth cluster has one node, every sixth removes tombstones, every seventh is upgraded, and every fifth loses writes. Every
-     * eleventh of those with several nodes is large, and has lasting deaths. Such clusters are rare because their pings cost much.
+     * Generates the plan for a seed. One cluster in twelve has a single node, one in six purges tombstones, one in
+     * seven is upgraded, and one in five loses writes. One in eleven is large, and has nodes that stay down. Large
+     * clusters are rare because their pings are expensive to simulate.
      */
     public static WatchPlan draw(long seed) {
         return draw(seed, seed % 11 == 8);
@@ -87,12 +88,12 @@ public record WatchPlan(
                 settings, faults, upgrade, WATCH_BYTES.get(random.nextInt(WATCH_BYTES.size())), losesWrites, hasZones);
     }
 
-    /** Draws a cluster of at most five nodes, whatever the seed. */
+    /** Generates a plan with at most five nodes, whatever the seed. */
     public static WatchPlan drawSmall(long seed) {
         return draw(seed, false);
     }
 
-    /** Up to a third of the nodes, all of one zone if there are zones, die and stay dead while the clients work. */
+    /** Crashes up to a third of the nodes for the rest of the workload. With zones, they make up one whole zone. */
     private static List<Fault> lastingDeaths(Random random, SimSettings settings, boolean hasZones) {
         long lengthMillis = settings.lengthMillis();
         List<Fault> deaths = new ArrayList<>();
@@ -106,7 +107,10 @@ public record WatchPlan(
         return deaths;
     }
 
-    /** One client of other keys is left, whose pace sets the length of the run. */
+    /**
+     * Adapts random settings to this simulation. One plain client remains, on other keys, and its pace sets the
+     * duration of the run.
+     */
     private static SimSettings settings(SimSettings drawn, boolean alone, boolean purges) {
         return new SimSettings(
                 alone ? 1 : Math.min(drawn.nodes(), MAX_NODES),
@@ -129,7 +133,10 @@ public record WatchPlan(
                 0);
     }
 
-    /** Whether conditional writes are possible, and no key loses the majority of its replicas: nobody could read it then. */
+    /**
+     * Whether the run can use conditional writes. They need last write wins, and a reserved key becomes unreadable if
+     * it loses a majority of its replicas.
+     */
     public boolean keepsReservedKeys() {
         boolean losesDisk = faults.stream().anyMatch(fault -> fault.kind() == Kind.EMPTY_DISK);
         return settings.policy() == ConflictPolicy.LWW
@@ -141,7 +148,7 @@ public record WatchPlan(
         return watchBytes < AMPLE_BYTES;
     }
 
-    /** Tells each node its zone, if there are zones. To be called before the nodes start. */
+    /** Configures each node's zone, if the plan has zones. Call this before the nodes start. */
     public void nameZones(SimCluster cluster) {
         for (int i = 0; hasZones && i < cluster.nodes().size(); i++) {
             JsonObject zone = JsonObject.of("node", JsonObject.of("zone", "zone" + i % ZONES));
@@ -150,7 +157,7 @@ public record WatchPlan(
         }
     }
 
-    /** What the nodes are configured with beside the settings. */
+    /** Returns the configuration that the nodes need in addition to the settings. */
     public JsonObject config() {
         return new JsonObject().put("limits", new JsonObject().put("watchBytes", watchBytes));
     }

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Schedules of watches that random seeds meet too rarely, in the order of the rules in {@code internals/watches.md}. */
+/** Scripted interleavings for the rules in {@code internals/watches.md} that random seeds exercise too rarely. */
 @Tag("long")
 class WatchSchedulesTest {
     private static final String KEY = "a/key";
@@ -40,7 +40,7 @@ class WatchSchedulesTest {
         assertThat(script.changes(follower, 5_000)).containsExactly("put " + key + "=1");
     }
 
-    /** Returns a key of the new member and node 3. */
+    /** Adds node 4 but drops its transfers, and returns a key that nodes 3 and 4 replicate. */
     private static String joinWithoutTransfer(WatchScript script) {
         script.drop("4>. transfer");
         script.join(4);
@@ -218,7 +218,7 @@ class WatchSchedulesTest {
         script.writeOnly(3, KEY, PUT);
         assertThat(script.changes(follower, 200)).isEmpty();
 
-        // The late answer comes, and no repair can make another replica announce it.
+        // Deliver the late response, but keep read repair from making another replica announce the write.
         script.node(1).disk().limitTo(0);
         script.drop("[13]>. replicate");
         script.release();
@@ -258,7 +258,7 @@ class WatchSchedulesTest {
         script.until("the end of the stream", () -> !follower.isConnected());
 
         assertThat(follower.takeHeard()).containsExactly("stale");
-        assertThat(follower.lastFailure()).isEqualTo(FailureCode.READ_QUORUM_UNAVAILABLE);
+        assertThat(follower.lastFailure()).contains(FailureCode.READ_QUORUM_UNAVAILABLE);
         assertThat(script.connect(follower, 2)).containsExactly("put a/key=1", "synced");
     }
 
@@ -460,7 +460,7 @@ class WatchSchedulesTest {
 
         assertThat(script.changes(large, MOVE_MILLIS)).containsExactly("error");
         script.release();
-        assertThat(large.lastFailure()).isEqualTo(FailureCode.PREFIX_TOO_LARGE);
+        assertThat(large.lastFailure()).contains(FailureCode.PREFIX_TOO_LARGE);
         assertThat(large.isConnected()).isFalse();
         script.writeAll(1, "b", PUT);
         assertThat(script.changes(small, 0)).containsExactly("put b=1");
@@ -497,7 +497,7 @@ class WatchSchedulesTest {
         follower.connect(script.node(1));
         script.until("the refusal", () -> !follower.isConnected());
 
-        assertThat(follower.lastFailure()).isEqualTo(FailureCode.LEVEL_NOT_REACHED);
+        assertThat(follower.lastFailure()).contains(FailureCode.LEVEL_NOT_REACHED);
         assertThat(script.cluster().calls("subscribe", "poll")).isZero();
     }
 }

@@ -1,5 +1,6 @@
 package io.kvorum.sim.watch;
 
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.BusMessage;
@@ -26,12 +27,18 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * A simulated cluster in which a test moves followers, writes and calls one by one. Nodes go by their numbers, and a call reads like
- * {@code 1>2 poll}. Every event is judged as in the random runs. {@code -Dscript.log=true} prints all that happens.
+ * A simulated cluster in which a test drives followers, writes and calls step by step. Every event passes the same
+ * checks as in the randomized simulation.
+ *
+ * <p>Nodes are numbered from 1. Tests drop or hold calls by matching a regular expression against {@code from>to kind},
+ * as in {@code 1>2 poll}. {@code -Dscript.log=true} prints every event.
  */
 final class WatchScript {
     static final String PREFIX = "a/";
-    /** Enough for all that is not held, and too little for a timeout. */
+    /**
+     * The time that passes with each step of a test: enough to deliver all calls that are not held, but too little for
+     * a timeout.
+     */
     static final long MOVE_MILLIS = 20;
 
     private static final long MILLI = 1_000_000;
@@ -44,12 +51,12 @@ final class WatchScript {
     private Pattern held = Pattern.compile("");
     private int followers;
 
-    /** Three nodes as most people run them. */
+    /** Starts three nodes with the usual settings. */
     WatchScript() {
         this(SimSettings.of(3), new JsonObject());
     }
 
-    /** No node keeps records for others, so a write that misses a replica stays away from it until it is read. */
+    /** Starts a cluster. Hinted handoff is off, so a replica that misses a write stays stale until the key is read. */
     WatchScript(SimSettings settings, JsonObject config) {
         this(settings, config, Tuning.NONE);
     }
@@ -59,7 +66,10 @@ final class WatchScript {
         pass(2_000);
     }
 
-    /** A cluster of one token a node that serves plain keys, and elects no voters. Large ones are much cheaper so. */
+    /**
+     * Starts a cluster with one token per node and no voters. It serves only plain keys, but is much cheaper to
+     * simulate when large.
+     */
     static WatchScript withoutVoters(int nodes) {
         return new WatchScript(
                 SimSettings.of(nodes),
@@ -91,20 +101,25 @@ final class WatchScript {
         until("all nodes are ready", () -> founders.stream().allMatch(isReady));
     }
 
-    /** The last word of the path; {@code accept} for the second step of a round. */
+    /**
+     * Returns the name by which patterns match a call: its path without {@code /internal/}, or {@code accept} for a
+     * Paxos accept.
+     */
     private static String kind(Wire.Call call) {
         boolean accepts =
                 call.path().equals("/internal/vote") && call.body().toString().contains("\"siblings\"");
         return accepts ? "accept" : call.path().replace("/internal/", "");
     }
 
-    /** Three nodes with the least {@code limits.watchBytes}: room for 15 keys in a view, and for 8 in a journal. */
+    /**
+     * Starts three nodes with the smallest {@code limits.watchBytes}, which fits 15 keys in a view and 8 in a journal.
+     */
     static WatchScript shortOfMemory() {
         return new WatchScript(
                 SimSettings.of(3), new JsonObject().put("limits", new JsonObject().put("watchBytes", 8_192)));
     }
 
-    /** Three nodes and one that may join, with more settings as JSON. */
+    /** Starts three nodes with extra settings, given as JSON. A fourth node can join. */
     static WatchScript with(String config) {
         return new WatchScript(SimSettings.of(3, 1), new JsonObject(config));
     }
@@ -117,12 +132,12 @@ final class WatchScript {
         return cluster.nodes().get(number - 1);
     }
 
-    /** From now on only the calls get lost that match. */
+    /** Drops matching calls from now on. This replaces the previous pattern, so an empty one heals the network. */
     void drop(String pattern) {
         dropped = Pattern.compile(pattern);
     }
 
-    /** From now on the calls that match wait for {@link #release}. */
+    /** Holds matching calls until {@link #release}. This replaces the previous pattern. */
     void hold(String pattern) {
         held = Pattern.compile(pattern);
     }
@@ -134,33 +149,33 @@ final class WatchScript {
         pass(MOVE_MILLIS);
     }
 
-    /** A follower that has not connected yet. */
+    /** Creates a follower without connecting it. */
     SimFollower follower(WatchRequest request) {
         return new SimFollower(cluster, writes, "follower" + ++followers, request);
     }
 
-    /** A follower of {@link #PREFIX} with the state, which it has taken. */
+    /** Connects a new follower of {@link #PREFIX}, and waits until it has received the initial state. */
     SimFollower follow(int at) {
         SimFollower follower = follower(new WatchRequest(PREFIX, false, true, false, null));
         connect(follower, at);
         return follower;
     }
 
-    /** Yields what the follower hears there until its first {@code synced}. */
+    /** Connects the follower to a node, and returns its events up to the first {@code synced}. */
     List<String> connect(SimFollower follower, int at) {
         follower.takeHeard();
         follower.connect(node(at));
         return untilSynced(follower);
     }
 
-    /** Yields what the follower has heard by its next {@code synced}. */
+    /** Waits for the next {@code synced}, and drains the follower's events. */
     List<String> untilSynced(SimFollower follower) {
         long before = follower.syncedNanos();
         until("synced", () -> follower.syncedNanos() > before);
         return follower.takeHeard();
     }
 
-    /** Yields the changes that the follower hears within so long, or has heard before. */
+    /** Runs the simulation for this long, and drains the follower's events, leaving out {@code synced}. */
     List<String> changes(SimFollower follower, long millis) {
         pass(millis);
         return follower.takeHeard().stream()
@@ -172,36 +187,36 @@ final class WatchScript {
         return writes.begin(node(at), key, how);
     }
 
-    /** Returns when the write is acknowledged. */
+    /** Writes, and waits for the acknowledgement. */
     void write(int at, String key, How how) {
         Write write = begin(at, key, how);
         cluster.time().runUntil(() -> write.endedNanos != WatchedWrites.NEVER, PATIENCE_MILLIS * MILLI);
         assertThat(write.state).as("the answer to %s", write).isNotNull();
     }
 
-    /** Lets the write reach all replicas, and its event all followers. */
+    /** Writes to all replicas, and gives the event time to reach all followers. */
     void writeAll(int at, String key, How how) {
         write(at, key, how.w(QuorumLevel.ALL));
         pass(MOVE_MILLIS);
     }
 
-    /** Writes on this replica alone. Its copies are dropped from then on. */
+    /** Writes to this replica only. All its replication calls are dropped from then on. */
     void writeOnly(int at, String key, How how) {
         drop(dropped.pattern() + "|" + at + ">. replicate");
         write(at, key, how.w(QuorumLevel.ONE));
     }
 
-    /** An operator makes the node a member at once, without a move. */
+    /** Makes the node a member immediately, without a move. */
     void join(int number) {
         String id = node(number).id();
         ask(1, new CoordinatorMessages.Join(new Member(id, SimSettings.address(id))));
     }
 
+    /** Sends a message to a node, and waits for its response, which must be a success. */
     <A> A ask(int at, BusMessage<A> question) {
         Future<A> answer = node(at).process().request(question, 10_000);
         until("an answer", answer::isComplete);
-        assertThat(answer.cause()).isNull();
-        return answer.result();
+        return assertSucceeded(answer);
     }
 
     void start(int number) {
@@ -209,7 +224,7 @@ final class WatchScript {
         until("the start", () -> node(number).isUp() && node(number).process().topology() != null);
     }
 
-    /** Lets time pass only until the mirror holds this write of the key. */
+    /** Runs the simulation just until the follower's mirror holds this write of the key. */
     void untilShown(SimFollower follower, String key, int number) {
         boolean isShown =
                 cluster.time().runUntil(() -> follower.mirror().shown(key).contains(number), PATIENCE_MILLIS * MILLI);

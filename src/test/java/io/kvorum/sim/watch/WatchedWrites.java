@@ -28,24 +28,27 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Writes followed keys, and keeps what became of each write for the {@link MirrorJudge}. The value of a key's n-th write is n bytes long, so
- * an event names its write even without values.
+ * Writes the watched keys, and records the history of those writes for the {@link MirrorJudge}. The value of a key's
+ * n-th write is n bytes long, so an event identifies its write even if it carries only the value's length.
  */
 public final class WatchedWrites {
+    /** Stands for the time of something that has not happened yet. */
     public static final long NEVER = Long.MAX_VALUE;
 
     private final SimCluster cluster;
     private final SimClient client;
     private final Map<String, List<Write>> byKey = new TreeMap<>();
+    /** Each key's state in the last successful response. */
     private final Map<String, Versioned> lastAnswers = new HashMap<>();
 
     /**
-     * How a key is written.
+     * The kind and options of a write.
      *
-     * @param ttlMillis 0 for a value that lasts
-     * @param w null for the configured W
-     * @param withContext whether it replaces what the last answer about the key showed
-     * @param conditional whether it expects that answer's value, which reserves the key
+     * @param ttlMillis the TTL, or 0 for none
+     * @param w the write quorum, or null for the configured one
+     * @param withContext whether to send the context of the key's last response, and so replace its values
+     * @param conditional whether to require that the key is present or absent as in that response, which reserves the
+     *     key
      */
     public record How(boolean deletes, long ttlMillis, QuorumLevel w, boolean withContext, boolean conditional) {
         public static final How PUT = new How(false, 0, null, true, false);
@@ -68,16 +71,22 @@ public final class WatchedWrites {
         }
     }
 
-    /** One write, and what its client knows of it. */
+    /** One write in the history, as its client saw it. */
     public static final class Write {
+        /** The position among the key's writes, counted from 1. It is also the value's length. */
         final int number;
         final How how;
         final long beganNanos;
+        /** When the client got a response or gave up; {@link WatchedWrites#NEVER} while the write is in flight. */
         public long endedNanos = NEVER;
+        /** Whether the write failed definitely, so that its value must never appear. */
         boolean refused;
-        /** What the answer showed of the key; null unless the write was acknowledged. */
+        /** The key's state in the response, or null unless the write was acknowledged. */
         public Versioned state;
-        /** Whether watches promise to have it: W replicas of the newest member list acknowledged it, and kept their disks. */
+        /**
+         * Whether watches must reflect this write: W replicas of the latest member list acknowledged it, and no disk
+         * was lost meanwhile.
+         */
         boolean promised;
 
         private Write(int number, How how, long beganNanos) {
@@ -105,7 +114,7 @@ public final class WatchedWrites {
         return byKey.keySet();
     }
 
-    /** In the order in which they began. */
+    /** Returns the key's writes in the order in which they started. */
     List<Write> of(String key) {
         return byKey.getOrDefault(key, List.of());
     }
