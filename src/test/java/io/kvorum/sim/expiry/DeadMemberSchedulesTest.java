@@ -441,7 +441,7 @@ class DeadMemberSchedulesTest {
 
         assertThat(script.a.process().coordinator().members().readGate().refusal(key))
                 .as("the refusal to serve its old files")
-                .isNotNull();
+                .isPresent();
         script.start(witnesses.toArray(SimNode[]::new));
         script.pass(15);
         assertThat(script.copies(key)).isEmpty();

@@ -54,7 +54,7 @@ class VouchingSchedulesTest {
     }
 
     private boolean refusesReads(SimNode node) {
-        return node.process().coordinator().members().readGate().refusal(key) != null;
+        return node.process().coordinator().members().readGate().refusal(key).isPresent();
     }
 
     private Map<String, byte[]> filesFromBeforePurge() {
