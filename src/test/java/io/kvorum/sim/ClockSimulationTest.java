@@ -4,7 +4,7 @@ import io.kvorum.check.Porcupine;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Simulated clusters in which one clock after the other is hours off. {@link SeedTest} has the properties of {@code clocks}. */
+/** Simulates clusters in which one clock at a time is hours off. Select seeds with {@code -Dclocks.*}; see {@link SeedTest}. */
 class ClockSimulationTest {
     @Test
     @Tag("seeds")

@@ -8,13 +8,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Simulated clusters whose clients write conditionally. {@link SeedTest} has the properties of {@code conditional}.
+ * Checks that conditional writes are linearizable under faults. Select seeds with {@code -Dconditional.*}; see {@link SeedTest}.
  *
  * <p>Porcupine checks per-key histories of up to 100 calls, five at a time. The model is in
  * {@code src/test/go/linearizable}, so only this verdict is skipped without Go. Clients mix conditional and plain
  * writes, adds, takes, TTLs and reads.
  *
- * <p>Every reported value, ETag and sum must have been current, and every condition judged correctly. A 503 must never
+ * <p>Every reported value, ETag and sum must have been current, and every condition evaluated correctly. A 503 must never
  * take effect. A 504 may take effect once, at any later time when its condition holds.
  *
  * <p>Undecided histories fail. To prevent vacuous passes, a history counts only with ten definite responses and a
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
  * node before the first voter list is complete.
  */
 class ConditionalSimulationTest {
-    /** A seed has some 70 histories, but a single one may have none. */
+    /** The required average. Seeds yield about 70 histories each, but an individual seed may yield none. */
     private static final int FEWEST_HISTORIES_OF_A_SEED = 30;
 
     private static final int SEEDS_OF_A_PROOF = 160;
@@ -49,7 +49,7 @@ class ConditionalSimulationTest {
                             "client heard outcome_unknown",
                             "plain write that rounds must see");
             Registers.requireEnough(run.coverage(), FEWEST_HISTORIES_OF_A_SEED * run.seeds());
-            // A proof that was asked for, and cut short by its time, must not pass for one.
+            // If a full run was requested, require its coverage even if the time limit cut it short.
             if (Math.max(run.seeds(), Long.getLong("conditional.seeds", 0)) >= SEEDS_OF_A_PROOF) {
                 Registers.requireEnough(run.coverage(), HISTORIES_OF_A_PROOF);
                 run.coverage()

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Many seeds of {@link DamageRun}. {@link SeedTest} has the properties of {@code damage}. */
+/** Runs {@link DamageRun} over many seeds. Select them with {@code -Ddamage.*}; see {@link SeedTest}. */
 class DamageSimulationTest {
     private static final int SEEDS_OF_A_PROOF = 15;
 

@@ -3,7 +3,7 @@ package io.kvorum.sim;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Simulated clusters in which values end by themselves, at times that clocks do not agree on. {@link SeedTest} has the properties of {@code expiry}. */
+/** Simulates TTL expiry under faults, including clock skew. Select seeds with {@code -Dexpiry.*}; see {@link SeedTest}. */
 class ExpirySimulationTest {
     @Test
     @Tag("seeds")

@@ -4,7 +4,7 @@ import io.kvorum.sim.cluster.Tuning;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Simulated clusters whose keys are listed all the time. {@link SeedTest} has the properties of {@code list}. */
+/** Simulates clients that continuously list keys under faults. Select seeds with {@code -Dlist.*}; see {@link SeedTest}. */
 @Tag("medium")
 class ListSimulationTest {
     @Test

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Simulated clusters with a {@link CarelessOperator}. {@link SeedTest} has the properties of {@code mistakes}. */
+/** Runs {@link CarelessOperator} over many seeds. Select them with {@code -Dmistakes.*}; see {@link SeedTest}. */
 class MistakeSimulationTest {
     private static final int SEEDS_OF_A_PROOF = 15;
 

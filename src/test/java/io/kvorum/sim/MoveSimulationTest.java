@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Simulated clusters whose layout an operator changes. {@link SeedTest} has the properties of {@code move}.
+ * Simulates layout changes (moves) under load. Select seeds with {@code -Dmove.*}; see {@link SeedTest}.
  *
  * <p>A simulated operator makes or cancels two or three changes to members, quorums or zones while clients work. Faults
  * concentrate around the elections.
@@ -47,7 +47,7 @@ class MoveSimulationTest {
     };
 
     private static final int SEEDS_OF_A_SEARCH = 300;
-    /** Sixty seeds meet each of these only a few times, and may miss one. */
+    /** Sixty seeds reach each of these only a few times, and may miss one by chance. */
     private static final String[] OF_A_SEARCH = {
         "switched from n=5 to n=3",
         "switched W and R",

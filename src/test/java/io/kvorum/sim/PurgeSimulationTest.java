@@ -8,18 +8,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Simulated clusters that remove tombstones after a minute. {@link SeedTest} has the properties of {@code purge}.
+ * Simulates clusters that purge tombstones after a minute. Select seeds with {@code -Dpurge.*}; see {@link SeedTest}.
  *
- * <p>A third of the purge seeds roll one, several or all disks back to different moments ({@code Rollback}). Machines
- * join, leave and are rebuilt in between, and one node may be full. A value that a majority acknowledged must not be
- * set aside unless its key was purged. A purged value may return only if two nodes lacked data at once, beside old
- * files or a departed node ({@code LostDisks}). If a node waits for its operator after the faults have ended, the
- * simulation discards its old files.
+ * <p>A third of the purge seeds roll one, several or all disks back to different moments ({@code Rollback}). Machines join, leave and are
+ * rebuilt in between, and one node may be full. A value that a majority acknowledged must not be set aside unless its key was purged. A
+ * purged value may return only if two nodes lacked data at once, while old files or a departed node were reachable ({@code LostDisks}). If
+ * a node waits for its operator after the faults have ended, the simulation discards its old files.
  *
- * <p>A sixth of the purge seeds have up to 12 founders, half of them with zones, and up to three members that stay
- * dead, frozen or cut off while nodes join ({@code LastingDeaths}). Every deleted key that the dead never replicated
- * must be purged before they return, and nothing may return with them. In most of these seeds a living member also
- * leaves, loses its disk, or starts on old files beside only the members that were dead.
+ * <p>A sixth of the purge seeds have up to 12 founders, half of them with zones, and up to three members that stay crashed, paused or
+ * partitioned while nodes join ({@code LastingDeaths}). Every deleted key that the dead never replicated must be purged before they return,
+ * and nothing may return with them. In most of these seeds a living member also leaves, loses its disk, or starts on old files and can
+ * reach only the members that were dead.
  */
 class PurgeSimulationTest {
     @Test
@@ -37,7 +36,7 @@ class PurgeSimulationTest {
                 .requireAll("client heard quota_exceeded", "tombstones purged early");
     }
 
-    /** Seeds of three nodes with few other faults, so that the purges come in time. Where several disks go back, one node is full. */
+    /** These seeds have three nodes and few other faults, so purges precede the rollback. If several disks roll back, one node is full. */
     @Test
     @Tag("long")
     void old_files_give_up_only_what_was_deleted() {
@@ -51,7 +50,7 @@ class PurgeSimulationTest {
         Stream.of(Rollback.Extent.values()).forEach(extent -> coverage.requireAll("rollback of " + extent));
     }
 
-    /** A full member cannot finish taking over, its source is wiped or leaves, and then one disk goes back. */
+    /** A full member cannot finish a range transfer, its source is wiped or leaves, and then one disk is rolled back. */
     @Test
     @Tag("long")
     void old_files_wait_for_the_operator_after_an_unfinished_handover() {
@@ -71,7 +70,7 @@ class PurgeSimulationTest {
         coverage.requireAll("purged beside a dead member");
     }
 
-    /** A replica leaves, and then both remaining disks with its write go back to before that write. */
+    /** A replica leaves, and then both remaining disks that hold its write are rolled back to before that write. */
     @Test
     @Tag("long")
     void node_that_has_left_and_handed_over_is_no_holder_of_a_write() {
@@ -81,7 +80,7 @@ class PurgeSimulationTest {
                 .requireAll("node let go", "rollback of SEVERAL");
     }
 
-    /** Three full replicas refuse a later build's write until an early purge of its key makes room. */
+    /** Three full replicas refuse a future build's write until an early purge of its key frees memory. */
     @Test
     @Tag("long")
     void write_of_a_later_build_does_not_outlast_an_early_purge() {

@@ -15,7 +15,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 
-/** Runs many seeds side by side, each in one thread, and adds up what they came to. */
+/**
+ * Runs a range of seeds on a thread pool for {@link SeedTest}, and aggregates their results. Each seed runs on a single thread. The
+ * statistics and the coverage include only seeds that passed.
+ */
 final class SeedRun {
     static final Duration UNLIMITED = Duration.ofDays(365);
 
@@ -23,6 +26,7 @@ final class SeedRun {
     private final Coverage coverage = new Coverage();
     private final List<Failure> failures = new ArrayList<>();
     private final long from;
+    /** The highest seed that has been started. */
     private long last;
     private long seeds;
     private long operations;
@@ -36,19 +40,19 @@ final class SeedRun {
         this.last = from;
     }
 
-    /** The first seed of a run that is to see others than the runs before it. */
+    /** Returns a random starting point, so that successive runs explore different seeds. */
     static long fresh() {
         return ThreadLocalRandom.current().nextLong(1L << 40);
     }
 
-    /** A seed that broke a promise. */
+    /** A seed that violated an invariant. */
     record Failure(long seed, Violation violation) {}
 
     /**
-     * Runs the seeds from this one on, in their order, until so many ran, the time is over, or so many failed.
+     * Runs consecutive seeds until the count, the time limit or the failure limit is reached. Seeds in progress run to their end.
      *
      * @param simulation runs one seed
-     * @param threads how many run at a time
+     * @param threads the number of seeds that run in parallel
      */
     static SeedRun of(
             LongFunction<Simulation.Report> simulation,
@@ -81,7 +85,7 @@ final class SeedRun {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("Interrupted", e);
         } catch (ExecutionException e) {
-            throw new IllegalStateException("A simulation failed in a way that nobody foresaw", e.getCause());
+            throw new IllegalStateException("A simulation threw an unexpected error", e.getCause());
         } finally {
             executor.shutdownNow();
         }
@@ -113,7 +117,7 @@ final class SeedRun {
     }
 
     private synchronized void fail(long seed, Violation violation) {
-        // A long search would tell it only at its end.
+        // Report it now, because the summary of a long run may be hours away.
         System.out.println("Seed " + seed + " fails: " + violation.promise().text());
         failures.add(new Failure(seed, violation));
     }
@@ -122,7 +126,7 @@ final class SeedRun {
         return failures.size();
     }
 
-    /** Seeds that kept every promise. */
+    /** Returns the number of seeds that passed. */
     synchronized long seeds() {
         return seeds;
     }

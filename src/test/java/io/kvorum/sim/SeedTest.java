@@ -8,33 +8,51 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /**
- * A simulation as a test of many seeds. {@code -D<name>.seeds=N -D<name>.from=S} runs others, {@code -D<name>.minutes=M} as many as
- * fit into that time, from a fresh one on; {@code -D<name>.log=true} with one seed prints all that happened, and
- * {@code -D<name>.tuned=false} draws no {@link Tuning}.
+ * Runs a simulation over a range of seeds from a JUnit test. The test fails if any seed violates an invariant, and prints the command that
+ * replays that seed. It also fails if the seeds miss a required coverage point, so that it cannot pass vacuously. A coverage point is a
+ * named event that the simulation counts, such as {@code "tombstones purged"}.
  *
- * @param name of the properties
- * @param test to be named to those who replay a seed
- * @param firstSeed it and the next one run when no property says otherwise
+ * <p>Two fixed seeds run by default. System properties change that, here for the prefix {@code sim}:
+ *
+ * <ul>
+ *   <li>{@code -Dsim.seeds=N} runs N consecutive seeds.
+ *   <li>{@code -Dsim.from=S} starts at seed S.
+ *   <li>{@code -Dsim.minutes=M} runs seeds for M minutes, starting at a random one unless {@code sim.from} is set.
+ *   <li>{@code -Dsim.log=true}, together with {@code -Dsim.seeds=1}, prints the event log.
+ *   <li>{@code -Dsim.tuned=false} uses {@link Tuning#NONE} instead of deriving a {@link Tuning} from each seed.
+ * </ul>
+ *
+ * @param name the prefix of the system properties
+ * @param test the JUnit class to name in the replay command
+ * @param firstSeed the first of the two default seeds
+ * @param simulation runs a single seed
  */
 record SeedTest(String name, Class<?> test, long firstSeed, Simulator simulation) {
     private static final int DEFAULT_SEEDS = 2;
+    /** No further seeds are started once this many have failed. */
     private static final int MAX_FAILURES = 5;
     private static final int MAX_TUNINGS = 200;
 
-    /** Runs one seed, and tells the log what happens unless that is null. */
+    /** Simulates one seed, and throws a {@code Violation} if an invariant does not hold. A null log disables logging. */
     interface Simulator {
         Simulation.Report run(long seed, Tuning tuning, Consumer<String> log);
     }
 
-    /** A seed fixes the faults, but whether they strike at a rare moment depends on every call before. So tunings are searched. */
+    /**
+     * Runs one seed under different tunings until it reaches a coverage point, and fails if it never does.
+     *
+     * <p>This keeps regression tests of rare races effective. The seed fixes the fault schedule, but whether a fault hits the race depends
+     * on the timing of every earlier message, which unrelated changes shift. Each tuning gives a different timing.
+     */
     static void requireInSomeTuning(Simulator simulation, long seed, String mustHappen) {
         assertThat(LongStream.range(0, MAX_TUNINGS)
-                        .mapToObj(tuning -> simulation.run(seed, Tuning.draw(tuning), null))
+                        .mapToObj(tuningSeed -> simulation.run(seed, Tuning.draw(tuningSeed), null))
                         .anyMatch(report -> report.coverage().times(mustHappen) > 0))
                 .as("a run of seed %d with \"%s\"", seed, mustHappen)
                 .isTrue();
     }
 
+    /** Returns the tuning that the seed runs with. */
     Tuning tuning(long seed) {
         return isTuned() ? Tuning.draw(seed) : Tuning.NONE;
     }
@@ -43,17 +61,22 @@ record SeedTest(String name, Class<?> test, long firstSeed, Simulator simulation
         return Boolean.parseBoolean(System.getProperty(name + ".tuned", "true"));
     }
 
-    /** @param mustHappen what the default seeds must have met together */
+    /** Runs the seeds, and requires that each of these coverage points is reached by at least one of them. */
     void run(String... mustHappen) {
         run(run -> run.coverage().requireAll(mustHappen));
     }
 
-    /** @param enough fails unless the seeds together were worth running; not asked about fewer than the default ones */
+    /** Runs the seeds, and then applies a custom coverage check to their combined results. */
     void run(Consumer<SeedRun> enough) {
         run(enough, failure -> {});
     }
 
-    /** @param examine prints more about a seed that has failed */
+    /**
+     * Runs the seeds in parallel, prints a summary, and asserts that all passed.
+     *
+     * @param enough asserts on the combined results; it is skipped when a single seed is replayed
+     * @param examine prints further diagnostics for each failed seed
+     */
     void run(Consumer<SeedRun> enough, Consumer<SeedRun.Failure> examine) {
         Long minutes = Long.getLong(name + ".minutes");
         long seeds = Long.getLong(name + ".seeds", minutes == null ? DEFAULT_SEEDS : Integer.MAX_VALUE);
@@ -74,7 +97,7 @@ record SeedTest(String name, Class<?> test, long firstSeed, Simulator simulation
             explain(failure);
             examine.accept(failure);
         });
-        assertThat(run.failures()).as("seeds that broke a promise").isEmpty();
+        assertThat(run.failures()).as("seeds that violated an invariant").isEmpty();
         if (run.seeds() >= DEFAULT_SEEDS) {
             enough.accept(run);
         }

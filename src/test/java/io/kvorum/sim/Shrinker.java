@@ -6,11 +6,11 @@ import io.kvorum.sim.faults.Fault;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Takes away faults from a failing run for as long as it goes on failing in the same way. */
+/** Minimizes the fault schedule of a failing seed, by removing one fault at a time while the same invariant is still violated. */
 final class Shrinker {
     private Shrinker() {}
 
-    /** The few faults without any of which the promise is kept. */
+    /** Returns a subset of the faults that reproduces the violation, and from which no single fault can be removed. */
     static List<Fault> shrink(long seed, Tuning tuning, List<Fault> faults, Violation.Promise promise) {
         List<Fault> needed = new ArrayList<>(faults);
         boolean smaller = true;
@@ -30,7 +30,8 @@ final class Shrinker {
 
     private static boolean breaks(long seed, Tuning tuning, List<Fault> faults, Violation.Promise promise) {
         try {
-            return Simulation.run(seed, tuning, faults, null) == null;
+            Simulation.run(seed, tuning, faults, null);
+            return false;
         } catch (Violation violation) {
             return violation.promise() == promise;
         }

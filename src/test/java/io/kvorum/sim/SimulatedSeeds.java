@@ -4,17 +4,20 @@ import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
 import io.kvorum.sim.cluster.Tuning;
 
-/** The simulation for callers outside its class loader: only types of the JDK go in and come out. */
+/**
+ * The entry point for mutation tests, which load the simulation in a separate class loader and call it by reflection. Its signature
+ * therefore uses only JDK types.
+ */
 public final class SimulatedSeeds {
     private SimulatedSeeds() {}
 
     /**
      * Runs one seed.
      *
-     * @param tuned whether the seed draws its {@link Tuning}
-     * @return the name of the promise that was broken and what was found; empty when all were kept
+     * @param tuned whether to derive a {@link Tuning} from the seed
+     * @return the name of the violated invariant and the violation's message, or an empty array if the seed passed
      */
-    public static String[] broken(long seed, boolean tuned) {
+    public static String[] findViolation(long seed, boolean tuned) {
         try {
             Simulation.run(seed, tuned ? Tuning.draw(seed) : Tuning.NONE, null);
             return new String[0];

@@ -45,7 +45,20 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** One run: a cluster comes up, clients work while things go wrong, all is mended, and the end is looked at. */
+/**
+ * One deterministic run of a simulated cluster. The seed determines its settings, workload and fault schedule. A run has four phases:
+ *
+ * <ol>
+ *   <li>Start the cluster.
+ *   <li>Run the client workloads while injecting faults.
+ *   <li>Heal all faults, and wait for the cluster to recover (liveness).
+ *   <li>Check that the replicas converge, and that the history satisfies every invariant (safety).
+ * </ol>
+ *
+ * <p>Each static {@code run} method sets up one variant, usually for a {@link SeedTest}. It returns a {@link Report}, or throws a
+ * {@link Violation}. Components have separate random generators, derived from the seed, so that an extra draw in one does not shift the
+ * draws of the others.
+ */
 final class Simulation {
     private static final long SECOND = 1_000_000_000L;
     private static final long STARTS_WITHIN = 20 * SECOND;
@@ -53,6 +66,7 @@ final class Simulation {
     private static final long QUIET_AFTER = 12 * SECOND;
     private static final String LAST_KEY = "last";
 
+    /** Faults that can resurrect a deleted value once its tombstone has been purged. */
     private static final Set<Fault.Kind> BRING_BACK_OLD_RECORDS = Set.of(Fault.Kind.OLD_DISK, Fault.Kind.BIT_FLIP);
 
     private final long seed;
@@ -61,22 +75,23 @@ final class Simulation {
     private final Upgrade upgrade;
     private final SimCluster cluster;
     private final Random random;
-    /** Null when nobody lists the keys. */
+    /** The workload that lists keys, or null if this variant has none. */
     private SimLister lister;
 
+    /** The workload that lists with a delimiter. It is set together with {@link #lister}. */
     private SimDirectoryLister directoryLister;
-    /** Null when nobody writes conditionally. */
+    /** The workload of conditional writes, or null if this variant has none. */
     private RegisterLoad conditional;
-    /** Null when nobody follows keys. */
+    /** The workload of watches, or null if this variant has none. */
     private WatchLoad watching;
-    /** Null unless disks are rolled back past a purge. */
+    /** The plan for rolling disks back past a purge, or null if this variant has none. */
     private Rollback rollback;
-    /** Null unless members stay dead during purges. */
+    /** The plan for keeping members down during purges, or null if this variant has none. */
     private LastingDeaths deaths;
-    /** Whether the founders name zones, which the cluster turns on before the clients begin. */
+    /** Whether the founders have zones. If so, the workload waits until the cluster has enabled them. */
     private boolean hasZones;
 
-    /** What a run came to. */
+    /** The statistics of a run that passed. */
     record Report(
             long seed, long traceHash, long virtualNanos, long events, History.Counts counts, Coverage coverage) {}
 
@@ -103,17 +118,17 @@ final class Simulation {
         this.random = new Random(seed + 3);
     }
 
-    /** The settings that a seed draws. */
+    /** Derives the cluster's settings from a seed. */
     static SimSettings settings(long seed) {
         return SimSettings.draw(new Random(seed));
     }
 
-    /** The faults that a seed draws. */
+    /** Derives the fault schedule from a seed. */
     static List<Fault> faults(long seed) {
         return faults(seed, settings(seed));
     }
 
-    /** The faults of a seed under a tuning, which decides whether the cluster may be a large one. */
+    /** Derives the fault schedule from a seed and its tuning. Only tuned seeds can get a {@link LargeCluster}. */
     static List<Fault> faults(long seed, Tuning tuning) {
         return LargeCluster.isDrawn(seed, tuning)
                 ? LargeCluster.draw(seed, settings(seed)).faults()
@@ -127,18 +142,18 @@ final class Simulation {
     /**
      * Runs a seed without tuning.
      *
-     * @throws Violation when a promise was broken
+     * @throws Violation if an invariant does not hold
      */
     static Report run(long seed) {
         return run(seed, Tuning.NONE, null);
     }
 
-    /** Runs a seed with the faults that it draws. */
+    /** Runs a seed with its own fault schedule. */
     static Report run(long seed, Tuning tuning, Consumer<String> log) {
         return run(seed, tuning, faults(seed, tuning), log);
     }
 
-    /** Runs a seed with other faults than it draws; the log, if any, gets a line for whatever a reader may want. */
+    /** Runs a seed with the given fault schedule instead of its own. A null log disables logging. */
     static Report run(long seed, Tuning tuning, List<Fault> faults, Consumer<String> log) {
         if (LargeCluster.isDrawn(seed, tuning)) {
             LargeCluster large = LargeCluster.draw(seed, settings(seed));
@@ -150,7 +165,7 @@ final class Simulation {
         return new Simulation(seed, settings(seed), faults, upgrade(seed, settings(seed)), log).run(tuning);
     }
 
-    /** The same in a cluster whose nodes are never exchanged, without tuning. */
+    /** Runs a seed with the given fault schedule, without upgrades or tuning. */
     static Report runWithoutUpgrade(long seed, List<Fault> faults) {
         SimSettings settings = settings(seed);
         return new Simulation(seed, settings, faults, Upgrade.none(settings), null).run(Tuning.NONE);
@@ -160,7 +175,9 @@ final class Simulation {
         return Upgrade.draw(seed, settings, settings.lengthMillis());
     }
 
-    /** Runs a seed in a cluster that removes old tombstones. In one of three, disks are rolled back past a purge, and in one of six members stay dead. */
+    /**
+     * Runs a seed in a cluster that purges tombstones. One seed in three rolls disks back past a purge, and one in six keeps members down.
+     */
     static Report runPurging(long seed, Tuning tuning, Consumer<String> log) {
         if (seed % 3 == 0) {
             return runRollback(seed, tuning, log);
@@ -174,7 +191,7 @@ final class Simulation {
         return new Simulation(seed, settings, faultsBesidePurges(seed, settings), upgrade, log).run(tuning);
     }
 
-    /** Runs a seed in a cluster whose disks are put back to earlier moments, after purges. */
+    /** Runs a seed that rolls disks back to their state before a purge. */
     private static Report runRollback(long seed, Tuning tuning, Consumer<String> log) {
         Rollback rollback = Rollback.draw(seed, settings(seed));
         SimSettings settings = rollback.settings();
@@ -187,7 +204,7 @@ final class Simulation {
         return simulation.run(tuning);
     }
 
-    /** Runs a seed in a cluster that purges while members are dead. A full node could keep a delete from its replicas. */
+    /** Runs a seed that purges while members are down. Memory is ample, because a full node could keep a delete from its replicas. */
     private static Report runLastingDeaths(long seed, Tuning tuning, Consumer<String> log) {
         LastingDeaths deaths = LastingDeaths.draw(seed, settings(seed));
         Simulation simulation =
@@ -204,7 +221,7 @@ final class Simulation {
                 .toList();
     }
 
-    /** Runs a seed in a cluster whose keys are listed all the time. Nodes are exchanged in one of four. */
+    /** Runs a seed whose clients continuously list keys. One seed in four draws a random {@link Upgrade}. */
     static Report runListing(long seed, Tuning tuning, Consumer<String> log) {
         SimSettings settings = settings(seed);
         Upgrade upgrade = seed % 4 == 0 ? upgrade(seed, settings) : Upgrade.done(settings);
@@ -215,8 +232,8 @@ final class Simulation {
     }
 
     /**
-     * Runs a seed in a cluster whose clients write values that end, beside others that last; tombstones go there too. Nodes are exchanged in
-     * one of four: none takes such a write before all are of today's build.
+     * Runs a seed whose clients write values with and without TTLs, in a cluster that purges tombstones. One seed in four draws a random
+     * {@link Upgrade}; TTLs are then refused until all nodes run the current build.
      */
     static Report runEnding(long seed, Tuning tuning, Consumer<String> log) {
         SimSettings settings = settings(seed).purging().ending();
@@ -225,7 +242,7 @@ final class Simulation {
         return new Simulation(seed, settings, faults, upgrade, log).run(tuning);
     }
 
-    /** Runs a seed with clients that write conditionally. One cluster of four removes tombstones, one of ten is upgraded meanwhile. */
+    /** Runs a seed with conditional writes. One seed in four purges tombstones, and one in ten does a rolling upgrade. */
     static Report runConditional(long seed, Tuning tuning, Consumer<String> log) {
         boolean purges = seed % 4 == 0;
         SimSettings settings =
@@ -238,7 +255,7 @@ final class Simulation {
         return simulation.run(tuning);
     }
 
-    /** Runs a seed in which clocks are hours off. Values end in odd seeds, and clients write conditionally in even ones. */
+    /** Runs a seed in which clocks are hours off. Odd seeds write values with TTLs, and even seeds write conditionally. */
     static Report runWrongClocks(long seed, Tuning tuning, Consumer<String> log) {
         boolean rounds = seed % 2 == 0;
         SimSettings settings =
@@ -251,7 +268,7 @@ final class Simulation {
         return simulation.run(tuning);
     }
 
-    /** Runs a seed in a cluster whose keys are followed. It ends without the reads that would make the replicas alike. */
+    /** Runs a seed whose clients watch keys. It omits the final reads, so watches must converge without their read repair. */
     static Report runWatching(long seed, Tuning tuning, Consumer<String> log) {
         return runWatching(seed, WatchPlan.draw(seed), tuning, log);
     }
@@ -275,7 +292,7 @@ final class Simulation {
         return simulation.report();
     }
 
-    /** Runs a seed in which an operator changes the layout while clients of all kinds work. */
+    /** Runs a seed in which an operator changes the layout under a mixed workload. */
     static Report runMoving(long seed, Tuning tuning, Consumer<String> log) {
         MoveScenario scenario = MoveScenario.draw(seed);
         Upgrade upgrade = Upgrade.done(scenario.settings());
@@ -289,7 +306,8 @@ final class Simulation {
         if (moves.load().watches() != null) {
             moves.load().watches().judgeEnd(simulation.anyMember());
         }
-        // Pings are most of what a seed costs, so only one in four clusters that purge waits for its last tombstones.
+        // Simulating pings takes most of a seed's CPU time, so only one in four purging clusters waits for its last
+        // purge.
         boolean awaitsPurge = seed % 16 == 0;
         simulation.judgeRegisters(awaitsPurge);
         simulation.readEverything();
@@ -309,8 +327,9 @@ final class Simulation {
         work();
         heal();
         judgeRegisters(true);
-        // One that has forgotten a key that is written anew has seen less of it than others: reads find that, and
-        // comparisons once a day.
+        // Even seeds converge by read repair, odd ones by anti-entropy. Runs with TTLs always need reads: a replica
+        // that purged a key before it was rewritten has seen less of its history, which anti-entropy detects only once
+        // a day.
         if (seed % 2 == 0 || settings.endingPercent() > 0) {
             readEverything();
         } else {
@@ -371,7 +390,7 @@ final class Simulation {
         cluster.coverage().count("large cluster with zones");
     }
 
-    /** Nodes that are up and hold their ranges. */
+    /** Counts the nodes that are up and hold all their ranges. */
     private long settledNodes() {
         return cluster.nodes().stream()
                 .filter(node -> node.isUp() && !node.process().isReceiving())
@@ -422,7 +441,7 @@ final class Simulation {
     }
 
     private void heal() {
-        // Peers that were down are tried with a backoff of a second, sources of key ranges with one of five.
+        // Retries back off for a second after a peer was down, and for five seconds after a range transfer failed.
         heal(6 * SECOND);
     }
 
@@ -444,7 +463,7 @@ final class Simulation {
             heal(backoffNanos);
             return;
         }
-        // What a node that has left still keeps for others is found by no read before it has arrived.
+        // A departed node may still hold hints, and reads cannot see those writes until they are delivered.
         if (!cluster.time().runUntil(this::isDelivered, FaultPlayer.RECOVERS_WITHIN)) {
             throw unless(new Violation(Promise.SERVES_AGAIN, "Records wait for members that are up: " + state()));
         }
@@ -466,7 +485,10 @@ final class Simulation {
         }
     }
 
-    /** Follows the log of a node that cannot check its old files. That can only happen after a member has left. */
+    /**
+     * Acts as the operator: wipes each node that has logged that it cannot check its old files. That is legitimate only after a member has
+     * left. Returns whether any node was wiped.
+     */
     private boolean discardOldFilesInDoubt() {
         List<SimNode> waiting = cluster.nodes().stream()
                 .filter(node -> cluster.hasAskedToGo() && node.awaitsOperator())
@@ -479,7 +501,10 @@ final class Simulation {
         return !waiting.isEmpty();
     }
 
-    /** Only a majority can call a move off. If half of the members have lost their data during one, the manual has the operator confirm. */
+    /**
+     * Acts as the operator: runs {@code cluster confirm} if half of the members lost their data during a move, because only a majority can
+     * cancel one. Returns whether it did.
+     */
     private boolean confirmIfMoveLacksVoters() {
         List<SimNode> members = runningMembers();
         List<SimProcess> lost = members.stream()
@@ -498,8 +523,8 @@ final class Simulation {
     }
 
     /**
-     * The level may rise during healing, past a node that has left. Its operator upgrades it only after the members hold their ranges,
-     * which must not depend on that. Says whether there was such a node.
+     * Acts as the operator: upgrades departed nodes that were locked out when the level rose during healing. This happens only after the
+     * members hold their ranges, because recovery must not depend on it. Returns whether any node was upgraded.
      */
     private boolean upgradeRefusedNodes() {
         List<SimNode> refused = cluster.nodes().stream().filter(this::isRefused).toList();
@@ -508,7 +533,7 @@ final class Simulation {
         return !refused.isEmpty();
     }
 
-    /** Whether others use a level that the node does not speak, so that it cannot learn their member list. */
+    /** Whether other nodes use a level that this node does not support, so that it cannot learn their topology. */
     private boolean isRefused(SimNode node) {
         return node.isUp()
                 && node.build() != SimBuild.TODAY
@@ -516,7 +541,7 @@ final class Simulation {
                         .anyMatch(other -> other.isUp() && other.process().level() == SimBuild.HIGHEST);
     }
 
-    /** The level rises when all members speak it, and not before. */
+    /** Requires that the cluster reaches the highest level if all members support it. */
     private void awaitLevel() {
         List<SimNode> members = members();
         boolean allSpeakIt = members.stream().allMatch(node -> node.build() == SimBuild.TODAY);
@@ -530,19 +555,20 @@ final class Simulation {
         cluster.coverage().count(risen ? "level rose" : "held back");
     }
 
-    /** Whether no node keeps a record that another one missed. */
+    /** Whether no node has pending hints. */
     private boolean isDelivered() {
         return cluster.nodes().stream().filter(SimNode::isUp).allMatch(node -> cluster.nodes().stream()
                 .allMatch(other ->
                         node.process().coordinator().repair().hintedHandoff().waiting(other.id()) == 0));
     }
 
-    /** What broke first explains more than what broke because of it. */
+    /** Returns the given liveness violation, unless the history has an earlier one. That is the likelier root cause, and is thrown. */
     private Violation unless(Violation violation) {
         cluster.history().verify();
         return violation;
     }
 
+    /** Whether all nodes are up, hold their ranges and agree on the topology, apart from unused spares and locked-out builds. */
     private boolean isWhole() {
         Topology first = null;
         for (SimNode node : cluster.nodes()) {
@@ -589,7 +615,7 @@ final class Simulation {
         return members;
     }
 
-    /** Nodes that compare what they hold make the replicas alike, too. */
+    /** Waits for anti-entropy to finish, which must make the replicas converge without any reads. */
     private void awaitComparisons() {
         if (!cluster.time().runUntil(this::isCompared, FaultPlayer.RECOVERS_WITHIN)) {
             throw unless(new Violation(Promise.SERVES_AGAIN, "Nodes do not end comparing their records: " + state()));
@@ -602,7 +628,7 @@ final class Simulation {
                         node.process().coordinator().repair().antiEntropy().isDue(other.id())));
     }
 
-    /** One read that hears of every replica makes them alike. */
+    /** Reads every key from all its replicas, so that read repair makes them converge. */
     private void readEverything() {
         endStalls();
         SimClient reader = new SimClient(cluster, "reader", random);
@@ -625,7 +651,7 @@ final class Simulation {
         must("a read of the last key", ended -> writer.read(anyMember(), LAST_KEY, QuorumLevel.ALL, ended));
     }
 
-    /** The last calls need every replica, so a stalled store would be a fault that has not been healed. */
+    /** The final requests need every replica, so a stalled store would amount to an unhealed fault. */
     private void endStalls() {
         cluster.nodes().forEach(SimNode::endStalls);
     }
@@ -639,9 +665,9 @@ final class Simulation {
         }
     }
 
-    /** Once nobody writes any more all tombstones go, and all that ends by itself; a node that has left keeps its own. */
+    /** Requires that the members purge all tombstones and expired records once writes have stopped. Departed nodes keep theirs. */
     private void awaitPurge() {
-        // A look at all records costs more than a second of the cluster's life.
+        // Poll once a second, because scanning all records costs more than simulating that second.
         for (int seconds = 0; settings.keepSeconds() > 0 && !left().isEmpty(); seconds++) {
             if (seconds == 3 * settings.keepSeconds()) {
                 throw unless(
@@ -651,7 +677,7 @@ final class Simulation {
         }
     }
 
-    /** Records of members that hold nothing which lasts. */
+    /** Returns the members' records that contain only tombstones or values with a TTL. */
     private List<Record> left() {
         return cluster.history().keys().stream()
                 .flatMap(key -> members().stream().map(node -> node.held(key)))
@@ -663,14 +689,14 @@ final class Simulation {
         return record.versioned().values().stream().anyMatch(value -> value.expiresMillis() == Expiry.NEVER_MILLIS);
     }
 
-    /** Each replica sweeps for itself, so one may still hold an expired value that another has dropped. */
+    /** Encodes a record for comparison. Replicas sweep independently, so one may still hold an expired value that another has dropped. */
     private byte[] sweptLine(Record record) {
         long nowMillis = new SimClock(cluster.time()).wallMillis();
         return Record.of(record.key(), record.versioned().withoutValues(value -> value.isOver(nowMillis)))
                 .line();
     }
 
-    /** Each replica removes a record for itself, so one may be a moment ahead of another. */
+    /** Whether two replicas differ only because one has already purged a record that has no live values. */
     private boolean isBeingRemoved(Record one, Record other) {
         long nowMillis = new SimClock(cluster.time()).wallMillis();
         return settings.keepSeconds() > 0
@@ -682,7 +708,10 @@ final class Simulation {
                         .isEmpty();
     }
 
-    /** A former replica may be the only one to have a write with w=1. It hands that over some seconds after the last change. */
+    /**
+     * Whether a former replica may still have to hand over a write. With w=1 it can hold the only copy, until cleanup runs a few seconds
+     * after the last topology change.
+     */
     private boolean awaitsCleanup() {
         List<SimNode> members = members();
         Topology topology = members.get(0).process().topology();
@@ -692,6 +721,7 @@ final class Simulation {
         });
     }
 
+    /** Checks that all replicas of each key hold identical bytes, and records that final state in the history. */
     private void compareReplicas() {
         Topology topology = anyMember().process().topology();
         cluster.requireLetGo(topology);

@@ -17,14 +17,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Simulated clusters of whole nodes, seed by seed. {@link SeedTest} has the properties of {@code sim}. */
+/** The general simulation: reads, writes and deletes under random faults. Select seeds with {@code -Dsim.*}; see {@link SeedTest}. */
 class SimulationTest {
     private static final SeedTest SEEDS = new SeedTest("sim", SimulationTest.class, 26, Simulation::run);
 
-    /** With fewer seeds, that something rare never happened says nothing. */
+    /** Shorter runs can miss a rare path by chance, so their coverage is not checked. */
     private static final long ENOUGH_SEEDS = 300;
 
-    /** Paths that only a {@link Tuning} leads to. */
+    /** Coverage points that are reachable only under a {@link Tuning}. */
     private static final String[] TUNED_PATHS = {
         "client heard memory_full",
         "bulk removal",
@@ -47,7 +47,7 @@ class SimulationTest {
         "transfer page repeated"
     };
 
-    /** Paths that a run must have taken to be worth anything. */
+    /** Coverage points that a long run must reach, to show that its faults are effective. */
     private static final List<String> RARE_PATHS = List.of(
             "READ MET",
             "READ UNAVAILABLE",
@@ -118,7 +118,7 @@ class SimulationTest {
         needed.forEach(fault -> System.out.println("  " + fault));
     }
 
-    /** What it had for them arrived after the reading, and not at all of them, for it keeps only so much (290 and others). */
+    /** The departed node's hints can arrive after the final reads, and miss some replicas because hints are limited (as in seed 290). */
     @ParameterizedTest
     @ValueSource(longs = {113, 114, 290, 576, 629, 695})
     @Tag("long")
@@ -130,7 +130,7 @@ class SimulationTest {
         faults.add(new Fault(Fault.Kind.LEAVE, thirdOfTheWork + 50L, 100, 0, 1, 1));
         for (int node = 0; node < settings.nodes(); node++) {
             if (node != 1) {
-                // Whoever was restarted asks it no more for what it has.
+                // After a restart, a member no longer fetches ranges from the departed node.
                 faults.add(new Fault(Fault.Kind.RESTART, thirdOfTheWork + 600L + 300L * node, 100, node, node, 1));
             }
         }
@@ -139,7 +139,7 @@ class SimulationTest {
                 .isPositive();
     }
 
-    /** Who was away while a node did what its old files do not have, and is the first to look, finds nothing wrong with it. */
+    /** A member that was down ever since the files were copied cannot detect the rollback, and may be the first to check the node. */
     @ParameterizedTest
     @ValueSource(longs = {7016141, 7019454})
     @Tag("long")
@@ -150,7 +150,7 @@ class SimulationTest {
                 .isPositive();
     }
 
-    /** With W = 2 of three members: the one that remembers is down, the other two lose their disks. */
+    /** With three members and W = 2, two lose their disks while the only one that could detect that is down. */
     @ParameterizedTest
     @ValueSource(longs = {17, 22, 47, 58})
     @Tag("long")
@@ -168,7 +168,7 @@ class SimulationTest {
         assertThat(report.coverage().times("read while a loss may go unseen")).isPositive();
     }
 
-    /** The default seeds keep all records in memory. */
+    /** The default seeds do not use the disk engine, so this one covers it. */
     @Test
     void a_cluster_of_both_engines_keeps_every_promise() {
         Simulation.run(1, Tuning.draw(1), null).coverage().requireAll("read stalled", "store stalled");

@@ -9,15 +9,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Simulated clusters whose keys are followed. {@link SeedTest} has the properties of {@code watch}.
+ * Simulates watches under faults. Select seeds with {@code -Dwatch.*}; see {@link SeedTest}.
  *
- * <p>Four followers watch nested prefixes and single keys while pausing, disconnecting and changing nodes. Half the
+ * <p>Four clients watch nested prefixes and single keys while pausing, disconnecting and changing nodes. Half the
  * clusters have a tiny {@code limits.watchBytes}. Every event is checked against acknowledged writes, streams must send
  * an event at least every 5 seconds, and mirrors must converge.
  *
  * <p>About one cluster in twelve has 6 to 12 nodes, often in three zones. Up to a third of them, or a whole zone, die
  * and stay dead while the clients work. Every run with enough members ends by killing any number of those that are not
- * replicas of one key ({@code LastingOutage}). That key's followers must hear each write within a second, without
+ * replicas of one key ({@code LastingOutage}). That key's watchers must receive each write within a second, without
  * {@code stale}.
  */
 class WatchSimulationTest {

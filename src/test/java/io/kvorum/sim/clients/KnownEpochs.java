@@ -10,14 +10,15 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The epochs of all nodes when a request begins. A coordinator with an old member list is excused from strict quorums, but only as long
- * as no replica that it counts has a newer one.
+ * A snapshot of each member's topology epoch at the start of a request. It checks that a coordinator with a stale topology catches up
+ * before it counts a replica with a newer one towards its quorum.
  */
 final class KnownEpochs {
     private final SimCluster cluster;
-    /** By process, because a node that has started again may have lost its list. */
+    /** The epochs are keyed by process, because a node may lose its topology when it restarts. */
     private final Map<SimProcess, Long> epochs = new HashMap<>();
 
+    /** The cluster's count of forwarded requests at the time of the snapshot. */
     private final long forwards;
 
     KnownEpochs(SimCluster cluster) {
@@ -33,7 +34,7 @@ final class KnownEpochs {
         }
     }
 
-    /** Judges the answer of a node to that request, unless another node may have coordinated it. */
+    /** Checks a successful response, unless the request may have been forwarded to another coordinator. */
     void requireLearnt(SimNode coordinator, QuorumResult quorumResult) {
         if (!epochs.containsKey(coordinator.process()) || cluster.coverage().times("forwarded") > forwards) {
             return;

@@ -12,20 +12,24 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks that no repeat of one client wins over a write that the client began later and had acknowledged. It sees what every attempt did,
- * also one whose response the client never got.
+ * Checks that a client's retry never overwrites a later, acknowledged write of the same client. {@link SimRetries} reports every successful
+ * attempt to it, including those whose response was dropped.
  */
 final class RepeatCheck {
     private final SimCluster cluster;
+    /** The retries that a node applied, by key. */
     private final Map<String, List<Applied>> repeats = new HashMap<>();
+    /** The writes whose success the client saw, by key. */
     private final Map<String, List<Applied>> acknowledged = new HashMap<>();
 
     /**
-     * @param call counts the client's calls
-     * @param attempt with its id
+     * An attempt that a node applied.
+     *
+     * @param call the sequence number of the client's write, shared by all its attempts
+     * @param attempt the request as it was sent, with its write id
      */
     record Applied(int call, WriteRequest attempt, WriteAnswer answer) {
-        /** A change of the expiry keeps the value's timestamp, and a write that was replaced at once leaves none. */
+        /** Whether the write can be ordered. An expiry change keeps the value's timestamp, and a write superseded at once has none. */
         private boolean hasOwnTimestamp() {
             return attempt.attempt() != null
                     && !attempt.changesExpiry()
@@ -34,7 +38,7 @@ final class RepeatCheck {
         }
 
         private boolean undoes(Applied later) {
-            // Rounds may miss a plain write that reached no majority, and a client is renamed when clocks are set back.
+            // Paxos may miss a plain write that reached no majority, and a client takes a new id when clocks jump back.
             boolean mayBeMissed =
                     answer.versioned().isReserved() && !later.answer.versioned().isReserved();
             return call < later.call

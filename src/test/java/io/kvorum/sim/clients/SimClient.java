@@ -42,14 +42,21 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** One client: calls any node, waits for its answer, thinks, calls again. */
+/**
+ * A simulated client. {@link #work} runs a closed-loop workload of random reads, writes and deletes, and records them in the cluster's
+ * {@link History}. Other workloads use it to send individual requests.
+ *
+ * <p>It checks that every request completes by its deadline, and that none fails in a fault-free run. Requests go straight to a node, so
+ * partitions affect only the traffic between nodes.
+ */
 public final class SimClient {
+    /** How long after the deadline the client stops waiting for a response. */
     private static final long LATE_MILLIS = 3_000;
-    /** Sooner after the deadline than the bus would answer in the coordinator's place. */
+    /** How late a response may be. This is less than the bus's grace period, so the coordinator itself must enforce the deadline. */
     private static final long SOON_MILLIS = 100;
 
     private static final int LONGEST_TTL_MILLIS = 40_000;
-    /** These tell the state of a key, and of no trouble. */
+    /** Failures that reflect the state of a key rather than a fault, and are allowed in fault-free runs. */
     private static final Set<FailureCode> ANSWERS = Set.of(
             FailureCode.PRECONDITION_FAILED,
             FailureCode.NOT_FOUND,
@@ -58,18 +65,20 @@ public final class SimClient {
 
     private static final String CONTENDED = "outcome unknown under contention";
 
-    /** For all clients of a run without faults. Most such runs have none. */
+    /** The limit on unknown outcomes from contention in a fault-free run, across all clients. Most such runs have none. */
     private static final int MAX_CONTENDED = 12;
 
-    /** Several attempts of a write can be under way at once. Its caller sees one unknown outcome, so they count once. */
+    /** The writes already counted towards that limit, so that several attempts of one write count once. */
     private final Set<WriteId> contended = new HashSet<>();
 
     private final SimCluster cluster;
     private final String name;
     private final Random random;
+    /** The latest causal context that this client has seen for each key. */
     private final Map<String, String> contexts = new HashMap<>();
     private final SimRetries retries;
     private boolean repeatsWrites;
+    /** Numbers the written values, to make each one unique. */
     private int calls;
     private Versioned lastWritten;
 
@@ -80,13 +89,13 @@ public final class SimClient {
         this.retries = new SimRetries(cluster, this, random);
     }
 
-    /** From now on half of its writes have an id and are repeated, if the cluster's tuning and conflict policy allow that. */
+    /** Gives half of the subsequent writes an id and retries them, if the cluster's tuning and conflict policy allow it. */
     public SimClient repeatingWrites() {
         repeatsWrites = true;
         return this;
     }
 
-    /** As {@link #call}, for a write that may be repeated at other nodes. It also tells which of them answered. */
+    /** Sends a write like {@link #call}, but may retry it at other nodes. The callback also receives the node that responded. */
     public void send(SimNode node, WriteRequest request, BiConsumer<SimNode, Future<WriteAnswer>> answered) {
         if (repeatsWrites && mayBeRepeated() && random.nextBoolean()) {
             retries.write(node, request, answered);
@@ -99,13 +108,13 @@ public final class SimClient {
         return cluster.tuning().repeatsWrites() && cluster.settings().policy() == ConflictPolicy.LWW;
     }
 
-    /** What a call came to. */
+    /** Whether the client saw an operation succeed. A failed write may still have been applied. */
     public enum Result {
         DONE,
         FAILED
     }
 
-    /** Makes so many calls, one after the other. */
+    /** Runs the given number of random operations in sequence, with a random think time before each. */
     public void work(int remaining, Runnable finished) {
         if (remaining == 0) {
             finished.run();
@@ -115,7 +124,7 @@ public final class SimClient {
         cluster.time().after(think, () -> anyCall(result -> work(remaining - 1, finished)));
     }
 
-    /** Reads, writes or deletes any key at any node. */
+    /** Reads (45%), writes (45%) or deletes (10%) a random key at a random node. */
     public void anyCall(Consumer<Result> ended) {
         repeatingWrites();
         SimNode node = cluster.anyCalled(random);
@@ -141,8 +150,9 @@ public final class SimClient {
                 : "cold" + random.nextInt(cluster.settings().coldKeys());
     }
 
+    /** Picks a random quorum level, or null for the configured one. */
     private QuorumLevel level() {
-        // Only one and all mean the same under every N.
+        // A move can change N, and only ONE and ALL mean the same under every N.
         int draw = random.nextInt(12);
         return switch (cluster.moves() != null
                         && (draw > 1 || (draw == 1 && cluster.moves().avoidsAll()))
@@ -162,7 +172,7 @@ public final class SimClient {
                 : levelOrNull.resolve(cluster.judgedQuorum().n());
     }
 
-    /** Reads; a null level is the configured R. */
+    /** Reads a key, and records the result in the history. A null level selects the configured R. */
     public void read(SimNode node, String key, QuorumLevel level, Consumer<Result> ended) {
         History.Read read = cluster.history()
                 .read(key, resolved(level, cluster.judgedQuorum().r()));
@@ -184,13 +194,20 @@ public final class SimClient {
         });
     }
 
-    /** How long the next value lasts, 0 for ever. Only clusters in which values end draw for it, so that others stay what they were. */
+    /** Picks the next TTL, or 0 for none. Runs without TTLs draw no random number here. */
     private long ttl() {
         int ending = cluster.settings().endingPercent();
         return ending > 0 && random.nextInt(100) < ending ? 1 + random.nextInt(LONGEST_TTL_MILLIS) : 0;
     }
 
-    /** Writes, or deletes if the text is null. A null level is the configured W. */
+    /**
+     * Writes a key, and records the outcome in the history.
+     *
+     * @param text the value, or null to delete the key
+     * @param ttl the TTL in milliseconds, or 0 for none
+     * @param context the causal context, or null for a blind write
+     * @param level the write quorum, or null for the configured W
+     */
     public void write(
             SimNode node,
             String key,
@@ -242,28 +259,28 @@ public final class SimClient {
         });
     }
 
-    /** Replaces what this client last saw of the key, on all replicas unless that would have to fail. */
+    /** Overwrites the version that this client last saw, with w=all unless the run has members down and must avoid it. */
     public void writeOver(SimNode node, String key, String text, Consumer<Result> ended) {
         boolean avoidsAll = cluster.moves() != null && cluster.moves().avoidsAll();
         write(node, key, text, 0, contexts.get(key), avoidsAll ? null : QuorumLevel.ALL, ended);
     }
 
-    /** Replaces what this client last saw of the key under the configured W; a null text deletes. */
+    /** Overwrites the version that this client last saw, with the configured W. A null text deletes the key. */
     public void replace(SimNode node, String key, String text, Consumer<Result> ended) {
         write(node, key, text, 0, contexts.get(key), null, ended);
     }
 
-    /** What the answer to this client's last successful write showed. */
+    /** Returns the state in the response to this client's last successful write. */
     Seen lastWritten() {
         return Seen.of(lastWritten);
     }
 
-    /** Asks for a page of a list, with its values; the page is null when none came. */
+    /** Requests one page of keys with their values. The callback receives null if the request fails. */
     public void list(SimNode node, String after, int limit, Consumer<ListAnswer> ended) {
         list(node, null, after, limit, ended);
     }
 
-    /** The same with a delimiter, unless that is null. */
+    /** Requests one page, grouped by the delimiter unless that is null. */
     void list(SimNode node, String delimiter, String after, int limit, Consumer<ListAnswer> ended) {
         RequestOptions options =
                 RequestOptions.NONE.with(RequestFields.VALUES, true).with(RequestFields.DELIMITER, delimiter);
@@ -281,7 +298,7 @@ public final class SimClient {
         return cluster.time().nowNanos() + SimSettings.TIMEOUT_MILLIS * 1_000_000;
     }
 
-    /** What a failure says of a write. One that no client should ever hear breaks a promise. */
+    /** Counts a failure for coverage, and returns what it implies for a write. An internal or unclassified error is a violation. */
     public Outcome foreseen(Throwable failure) {
         if (failure instanceof KvorumException known && known.code() != FailureCode.INTERNAL) {
             cluster.coverage().count("client heard " + known.code().code());
@@ -292,7 +309,10 @@ public final class SimClient {
         return Outcome.UNKNOWN;
     }
 
-    /** Calls a node; the answer is null when none will come. */
+    /**
+     * Sends one request. The callback runs exactly once: with the completed response, or with null if the connection was reset or the
+     * client gave up waiting.
+     */
     public <A> void call(SimNode node, BusMessage<A> question, Consumer<Future<A>> answered) {
         long began = cluster.time().nowNanos();
         SimProcess incarnation = node.process();
@@ -333,9 +353,8 @@ public final class SimClient {
     }
 
     /**
-     * Some calls pose as forwarded writes, to make rounds compete. A node that is receiving ranges refuses those for
-     * keys that it lacks, and a real forwarder then goes on to the next replica. So a calm run judges what an
-     * application would hear from that node instead.
+     * Whether a fault-free run must resend this write as an ordinary one. Some writes pose as forwarded, to make Paxos rounds compete. A
+     * node that is still receiving the key refuses those, but no application would see that: a real forwarder tries the next replica.
      */
     private boolean isRefusedToForwarder(BusMessage<?> question, Throwable failure) {
         return cluster.isCalm()
@@ -344,7 +363,7 @@ public final class SimClient {
                 && ReplicaFailures.is(failure, FailureCode.NOT_READY);
     }
 
-    @SuppressWarnings("unchecked") // one write becomes another, with the same type of answer
+    @SuppressWarnings("unchecked") // both messages are writes, with the same response type
     private static <A> BusMessage<A> unforwarded(BusMessage<A> write) {
         WriteRequest request = ((CoordinatorMessages.Write) write).request();
         return (BusMessage<A>) new CoordinatorMessages.Write(
@@ -359,7 +378,10 @@ public final class SimClient {
                 && !node.process().replicasOf(write.request().key()).contains(node.id());
     }
 
-    /** Stores stall even in calm runs. A node whose store stalls while it saves the member list answers no call. */
+    /**
+     * Whether a stalled store explains the failure. Stores stall even in fault-free runs, and a stall while saving the topology makes the
+     * node unresponsive.
+     */
     private boolean blamesStalledNode(KvorumException failure, long began) {
         return cluster.nodes().stream()
                 .anyMatch(node -> node.hasStoreStalledLongSince(began)
@@ -367,8 +389,8 @@ public final class SimClient {
     }
 
     /**
-     * Competing writes to a key may leave a few outcomes unknown. A write without an id can lose track of its own round, and a repeat can
-     * find its receipt gone. Both fail at once and blame no node, unlike a timeout or a missed quorum.
+     * Counts an unknown outcome that contention explains, and returns whether it is tolerated. A write without an id can lose track of its
+     * Paxos round, and a retry can find its receipt gone. Both fail at once and name no node, unlike a timeout or a missed quorum.
      */
     private boolean excuseContention(BusMessage<?> question, KvorumException failure, long began) {
         if (failure.code() != FailureCode.OUTCOME_UNKNOWN || !(question instanceof CoordinatorMessages.Write write)) {
@@ -381,7 +403,7 @@ public final class SimClient {
                 && request.deadlineNanos() - cluster.time().nowNanos() > SOON_MILLIS * 1_000_000
                 && cluster.nodes().stream()
                         .noneMatch(node -> failure.getMessage().contains(node.id()));
-        // The rival of a repeat may have overlapped with an earlier attempt.
+        // The competing write may have overlapped with an earlier attempt, rather than with this retry.
         long since = lostReceipt ? began - SimSettings.TIMEOUT_MILLIS * 1_000_000 : began;
         if (!(lostReceipt || lostRound) || !cluster.overlaps().haveRoundsCompeted(request.key(), since)) {
             return false;

@@ -18,14 +18,16 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * A client that makes and empties subdirectories, and lists them with a delimiter. Each has a first key, which is written once and
- * later deleted; some have a second one that stays. A missing prefix is judged as a read that found none of the keys below it. A
- * prefix with a single key below it is judged as a read that found this key's value.
+ * A workload that fills and empties subdirectories, and lists them with a delimiter. Each subdirectory has one key that is written once and
+ * later deleted, and some have a second, permanent key.
+ *
+ * <p>Pages are checked through the history. A missing prefix is recorded as a read that found none of its keys, and a listed prefix with a
+ * single key as a read of that key's value.
  */
 public final class SimDirectoryLister {
     private static final String DELIMITER = "::";
     private static final String FIRST = "first";
-    /** A change goes to a new subdirectory or to one of the latest. */
+    /** A write goes to one of this many subdirectories: a new one, or the most recent ones. */
     private static final int RECENT = 3;
 
     private static final int LONGEST_PAUSE_NANOS = 150_000_000;
@@ -33,13 +35,14 @@ public final class SimDirectoryLister {
     private final SimCluster cluster;
     private final Random random;
     private final SimClient client;
-    /** By prefix: the keys that a write was sent for. */
+    /** The keys for which a write was sent, by prefix. */
     private final Map<String, List<String>> subdirectories = new TreeMap<>();
-    /** By key: what the acknowledgement of its value showed. */
+    /** The acknowledged state of each key. */
     private final Map<String, Seen> written = new HashMap<>();
-    /** Keys that a delete was sent for. */
+    /** The keys for which a delete was sent. */
     private final Set<String> deleted = new HashSet<>();
 
+    /** The entry after which the next page starts, or null for the first page. */
     private String after;
     private boolean over;
 
@@ -49,7 +52,7 @@ public final class SimDirectoryLister {
         this.client = new SimClient(cluster, "directory lister", random);
     }
 
-    /** Goes on until {@link #end}. */
+    /** Schedules a random operation, which schedules the next one, until {@link #end} is called. */
     public void begin() {
         cluster.time().after(random.nextInt(LONGEST_PAUSE_NANOS), () -> {
             if (over) {
@@ -85,7 +88,7 @@ public final class SimDirectoryLister {
             });
         } else if (written.containsKey(prefix + FIRST) && deleted.add(prefix + FIRST)) {
             client.replace(node, prefix + FIRST, null, result -> {
-                // At once, while some replica may still hold the value.
+                // List this prefix immediately, while a replica may still hold the value.
                 after = prefix.substring(0, prefix.length() - DELIMITER.length());
                 list(anyNode());
             });
@@ -130,7 +133,7 @@ public final class SimDirectoryLister {
         });
     }
 
-    /** The prefixes of a page, whose order and form are judged on the way. */
+    /** Checks that the page's entries are sorted and belong to the directory, and returns its prefixes. */
     private Set<String> prefixes(ListAnswer page) {
         Set<String> prefixes = new HashSet<>();
         String last = after;

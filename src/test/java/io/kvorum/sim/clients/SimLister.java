@@ -13,14 +13,15 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * A client that lists all keys again and again, each page from any node. A page is judged as a read of every key in its stretch. It also
- * writes some keys that nobody deletes: where one of these is missing, the read has shown nothing.
+ * A workload that pages through all keys in a loop, requesting each page from a random node. Each listed key is recorded in the history as
+ * a read. To detect omissions, it also writes keys that are never deleted, and records a missing one as a read that found nothing.
  */
 public final class SimLister {
+    /** The prefix of the keys that are never deleted. */
     private static final String KEPT = "kept";
     private static final int KEPT_KEYS = 8;
     private static final int SMALL_PAGE = 6;
-    /** More than a node of a larger cluster is asked for, so that some have not looked as far as others. */
+    /** Exceeds what the coordinator of a larger cluster requests from each node, so that their scans end at different keys. */
     private static final int LARGE_PAGE = 60;
 
     private static final int LONGEST_PAUSE_NANOS = 60_000_000;
@@ -28,7 +29,7 @@ public final class SimLister {
     private final SimCluster cluster;
     private final Random random;
     private final SimClient client;
-    /** Where the next page begins; null before the first. */
+    /** The key after which the next page starts, or null for the first page. */
     private String after;
 
     private int writes;
@@ -40,7 +41,7 @@ public final class SimLister {
         this.client = new SimClient(cluster, "lister", random);
     }
 
-    /** Goes on until {@link #end}. */
+    /** Schedules a random operation, which schedules the next one, until {@link #end} is called. */
     public void begin() {
         cluster.time().after(random.nextInt(LONGEST_PAUSE_NANOS), () -> {
             if (!over) {

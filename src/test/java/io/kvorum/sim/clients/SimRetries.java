@@ -27,14 +27,16 @@ import java.util.Random;
 import java.util.function.BiConsumer;
 
 /**
- * Sends writes with ids as Kvorum's clients do, over a worse network than theirs: attempts arrive long after their call has ended,
- * responses get lost, and twins race each other.
+ * Drives the production retry logic, {@link RetryableWrite}, for a {@link SimClient}. It injects the faults that make retries dangerous:
+ * attempts that arrive long after the write has completed, dropped responses, and concurrent attempts. It checks that a Paxos write applies
+ * at most once, and that no retry undoes a later write.
  */
 final class SimRetries {
     private static final long MILLI = 1_000_000;
     private static final int MAX_ATTEMPTS = 5;
+    /** How long a healthy node may take to start on a write. After three times this, the client hedges with another attempt. */
     private static final long PATIENCE_MILLIS = 100;
-    /** Up to about 16 seconds, which outlasts a move, and the purge of a reserved key. */
+    /** Attempts are delayed by up to 2^14 ms, about 16 seconds, which outlasts a move and the purge of a reserved key. */
     private static final int DELAY_BITS = 15;
 
     private final SimCluster cluster;
@@ -57,7 +59,7 @@ final class SimRetries {
         new Call(request, answered).sendWhenDue(node);
     }
 
-    /** Stands for the time header of a response. */
+    /** Learns the cluster's time from a node, as a real client does from a response header. */
     private void hearTime(SimNode node) {
         SimProcess process = node.process();
         if (process != null
@@ -67,16 +69,20 @@ final class SimRetries {
         }
     }
 
+    /** One write, across all its attempts. */
     private final class Call {
         private final WriteRequest request;
         private final BiConsumer<SimNode, Future<WriteAnswer>> answered;
         private final RetryableWrite write;
+        /** The position of this write among the client's writes. */
         private final int call = ++calls;
         private int attempts;
-        /** The attempt whose result counts; 0 while none does. */
+        /** The number of the attempt that the client is waiting for, or 0 for none. */
         private int awaited;
 
+        /** Whether the caller has its result. Attempts may still be in flight. */
         private boolean ended;
+        /** The timestamp at which Paxos applied the write, or null until an attempt succeeds. */
         private HybridTimestamp applied;
 
         Call(WriteRequest request, BiConsumer<SimNode, Future<WriteAnswer>> answered) {
@@ -124,6 +130,7 @@ final class SimRetries {
                 cluster.coverage().count(request.needsPaxos() ? "conditional write repeated" : "plain write repeated");
             }
             boolean mayHedge = write.canRepeat() && number < MAX_ATTEMPTS;
+            // 0 delays the attempt and drops its response, 1 only drops the response, and 2 races it with the next.
             int mishap = mayHedge ? random.nextInt(12) : -1;
             if (mishap == 0) {
                 cluster.time()
@@ -145,7 +152,7 @@ final class SimRetries {
             }
         }
 
-        /** A node counts the deadline from when it reads the request. */
+        /** Builds an attempt with a fresh deadline, because a node starts the timeout when it reads the request. */
         private CoordinatorMessages.Write attempt(RequestOptions fields) {
             return new CoordinatorMessages.Write(Requests.write(request.key(), request.value(), request.options().and(fields), client.deadline(), request.forwarded()));
         }

@@ -7,11 +7,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One bit that turns over on a disk.
+ * A single-bit corruption of a log segment or snapshot.
  *
- * @param file its name
- * @param offset the byte it is in
- * @param bit 0 to 7
+ * @param file the name of the file
+ * @param offset the position of the corrupted byte
+ * @param bit the bit within that byte, 0 to 7
  */
 record BitFlip(String file, int offset, int bit) {
     private static final Pattern SEGMENT = Pattern.compile("wal-([0-9]+)\\.ndjson");
@@ -19,7 +19,7 @@ record BitFlip(String file, int offset, int bit) {
     private static final byte[] COMMIT = "{\"commit\":".getBytes(StandardCharsets.US_ASCII);
     private static final String SNAPSHOT = "snapshot.json";
 
-    /** The file as it is afterwards. */
+    /** Returns a copy of the content with the bit flipped. */
     byte[] applied(byte[] content) {
         byte[] flipped = content.clone();
         flipped[offset] ^= (byte) (1 << bit);
@@ -27,10 +27,10 @@ record BitFlip(String file, int offset, int bit) {
     }
 
     /**
-     * Whether what else is on the disk proves that the damaged bytes had been safely there, so that a node must not take
-     * them for a write that the crash cut short.
+     * Whether recovery must report this corruption. That is so if it reads the damaged bytes, and the rest of the disk proves that they
+     * were durable. Damage to the log's last batch is indistinguishable from a torn write.
      *
-     * @param files all files before
+     * @param files the disk's files before the flip
      */
     boolean isNoTear(Map<String, byte[]> files) {
         if (file.equals(SNAPSHOT)) {
@@ -49,7 +49,7 @@ record BitFlip(String file, int offset, int bit) {
         return matcher.matches() ? Long.parseLong(matcher.group(1)) : 0;
     }
 
-    /** The segments before are of no use any more, and are not read. */
+    /** Returns the first segment that recovery replays. The snapshot covers the earlier ones. */
     private static long firstRead(Map<String, byte[]> files) {
         byte[] snapshot = files.getOrDefault(SNAPSHOT, new byte[0]);
         Matcher matcher = FIRST_SEGMENT.matcher(new String(snapshot, StandardCharsets.UTF_8));

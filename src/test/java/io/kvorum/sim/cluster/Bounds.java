@@ -9,10 +9,10 @@ import io.kvorum.storage.table.MemorySettings;
 import io.kvorum.version.ConflictPolicy;
 import io.vertx.core.buffer.Buffer;
 
-/** Looks at what could grow: batches as they travel, and the queues and records of each node, every quarter of a second. */
+/** Checks that nothing grows beyond its limit: each batch as it arrives, and each node's queues, hints and record memory every 250 ms. */
 final class Bounds {
     private static final long EVERY_NANOS = 250_000_000L;
-    /** Three lanes to each peer for what is small, each with eight batches waiting at the most, see {@code peer.PeerBatcher}. */
+    /** Each peer has three lanes for small items, with at most eight pending batches each; see {@code PeerBatcher}. */
     private static final int WAITING_BATCHES = 3 * 8;
 
     private final SimCluster cluster;
@@ -46,7 +46,7 @@ final class Bounds {
         long hintBytes = 0;
         for (SimNode other : cluster.nodes()) {
             if (other == node) {
-                // What its full disk took back is kept whatever the setting.
+                // A node's hints for itself hold writes that its full disk rejected, and are exempt from the limit.
                 continue;
             }
             int waiting = coordinator.repair().hintedHandoff().waiting(other.id());
@@ -65,8 +65,8 @@ final class Bounds {
     }
 
     /**
-     * Records may pass their limit by the writes that waited for the disk when it was reached, and by growing clocks. Here that is less
-     * than the limit again, also after a recovery. One record with siblings may be larger than that.
+     * Checks that records use at most twice their memory limit, even after recovery. They can overshoot it through writes that were waiting
+     * for the disk, and through growing vector clocks. Clusters with siblings are exempt, because one record can be larger.
      */
     private void lookAtMemory(SimNode node, StorageService storage) {
         MemorySettings memory = node.memory();
@@ -82,7 +82,7 @@ final class Bounds {
         }
     }
 
-    /** A batch is as large as it may be, unless it is a single record that is larger. */
+    /** Checks a batch against its record and byte limits. A batch of one record may exceed the byte limit. */
     void arrived(String to, Wire.Call call) {
         Buffer body = call.body();
         if (!call.path().equals("/internal/replicate") && !call.path().equals("/internal/fetch")) {

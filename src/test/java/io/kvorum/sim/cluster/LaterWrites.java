@@ -24,8 +24,11 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * What a member of a later build would write: records with attributes that nobody here knows, beside a value and beside its key. It
- * does so as soon as the cluster allows it, and goes on until every replica has the record or a hint of it would be dropped.
+ * Tests forward compatibility by acting as a member that runs a future build. It writes records with an unknown attribute on both the value
+ * and the key, and checks that nodes preserve it and never send it to a build without attributes.
+ *
+ * <p>Writes start once the cluster's level allows attributes. Each is retried until all replicas have it, or a real node would drop its
+ * hint.
  */
 public final class LaterWrites {
     private static final String ATTRIBUTE = "unheardOf";
@@ -38,10 +41,11 @@ public final class LaterWrites {
     /** For each key, the time of the latest tombstone that a node has asked to purge. */
     private final Map<String, Long> purgedMillis = new HashMap<>();
 
+    /** The number of writes so far. Each write puts its number into its value, actor and attribute. */
     private int writes;
     private boolean over;
 
-    /** One of its writes, until enough replicas have it. */
+    /** A write in flight. The history records it as acknowledged once W replicas have stored it. */
     private final class Write {
         private final Record record;
         private final HybridTimestamp timestamp;
@@ -99,13 +103,18 @@ public final class LaterWrites {
             }
         }
 
-        /** A coordinator gives up at its deadline. Later than that, a holder may have lost its disk and been rebuilt without the write. */
+        /**
+         * Whether a disk was lost during a write that took longer than a real coordinator would wait. A replica that acknowledged it may
+         * have been rebuilt without it.
+         */
         private boolean outlastedRebuild() {
             return cluster.lastLossNanos() >= beganNanos
                     && cluster.time().nowNanos() - beganNanos > SimSettings.TIMEOUT_MILLIS * 1_000_000;
         }
 
-        /** A coordinator would also wait for the next replicas of a move, and for those that took the key over during the write. */
+        /**
+         * Whether a real coordinator would count these acks as a quorum. It would also wait for any replicas that are taking the key over.
+         */
         private boolean hasQuorumIn(Topology newest) {
             return !newest.layout().isMoving()
                     && holders.stream().map(cluster::node).allMatch(cluster.replicas(newest, record.key())::contains);
@@ -117,7 +126,7 @@ public final class LaterWrites {
         this.random = random;
     }
 
-    /** Writes now and then until {@link #end}. */
+    /** Writes at random intervals until {@link #end} is called. */
     public void begin() {
         cluster.time().after(random.nextInt(2 * EVERY_MILLIS) * 1_000_000L, () -> {
             if (!over) {
@@ -131,7 +140,10 @@ public final class LaterWrites {
         over = true;
     }
 
-    /** A real node objects to an early purge while it has a hint of a value. This writer is never asked, so it drops such hints instead. */
+    /**
+     * Stops retrying writes that a purge supersedes. A real node would veto an early purge while it has a hint for the key, but this writer
+     * is not consulted.
+     */
     void notePurge(String key, long deletedMillis) {
         purgedMillis.merge(key, deletedMillis, Math::max);
     }
@@ -149,7 +161,7 @@ public final class LaterWrites {
         cluster.coverage().count("unknown attributes written");
         Record known = replicas.get(0).held(key);
         Versioned held = known == null ? Versioned.empty() : known.versioned();
-        // No node makes a timestamp of a clock that is hours off.
+        // A real node never takes a timestamp from a clock that is hours off.
         long right = new SimClock(cluster.time()).wallMillis();
         long own = replicas.get(0).clock().wallMillis();
         long now = Math.abs(own - right) > SimSettings.MAX_SKEW_MILLIS ? right : own;
@@ -186,12 +198,12 @@ public final class LaterWrites {
         return Versioned.of(after.context(), siblings, isOnKeys() ? unknown : Attributes.NONE);
     }
 
-    /** A key that has attributes is never removed with its tombstone, and clusters that remove them are to end without any. */
+    /** Keys with attributes are never purged, so they are avoided in runs that must purge every tombstone. */
     private boolean isOnKeys() {
         return cluster.settings().keepSeconds() == 0;
     }
 
-    /** Whoever has one of its values has the attributes too that came with it. */
+    /** Checks that each of this writer's values in the record still has its attributes. */
     void requireKept(Record record) {
         for (Sibling sibling : record.versioned().siblings()) {
             String actor = sibling.dot().actor();
@@ -213,7 +225,7 @@ public final class LaterWrites {
         }
     }
 
-    /** Looks at what a node is sent that would take them for damage. */
+    /** Checks that the attribute is not sent to the first release, which would treat it as corruption. */
     void requireNone(SimNode receiver, Buffer body) {
         if (receiver.build() == SimBuild.RELEASED
                 && body != null

@@ -4,23 +4,25 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Tells the history when purged values may return: while two nodes lack data at once, and old files are within reach, nobody can tell a
- * purged value from one that both have lost. Old files are those that were put back, and those of a node that has left.
+ * Tracks disk losses, and relaxes the history's check against resurrected values when the store cannot prevent them. That is the case while
+ * two nodes lack data at once and old files are reachable, because a purged value then looks like one that both have lost. Old files are
+ * those on a restored disk or a departed node.
  */
 final class LostDisks {
     private static final long EVERY_NANOS = 500_000_000L;
 
     private final SimCluster cluster;
-    /** Nodes that have lost their disk or got old files, and do not serve all their keys again yet. */
+    /** The nodes whose disk was lost or rolled back, and that do not yet serve all their keys again. */
     private final Set<SimNode> lacking = new HashSet<>();
 
+    /** Whether a disk has been rolled back since all nodes were last recovered. */
     private boolean hasOldFiles;
 
     LostDisks(SimCluster cluster) {
         this.cluster = cluster;
     }
 
-    /** The next loss is one by old files. */
+    /** Records that the loss about to be reported is a rollback to old files. */
     void restored() {
         hasOldFiles = true;
     }

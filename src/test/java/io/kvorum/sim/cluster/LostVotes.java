@@ -4,22 +4,29 @@ import io.kvorum.cluster.VoterList;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Keeps count of what may leave a cluster without a vote, so that an operator has to confirm its members. */
+/**
+ * Tracks the faults that can cost Paxos its majority. Checkers use it to decide whether a run may need {@code cluster confirm}, or may have
+ * lost conditional writes.
+ */
 public final class LostVotes {
     private static final long EVERY_NANOS = 100_000_000L;
 
     private final SimCluster cluster;
-    /** Nodes that lost their disk since all members last had all their votes. */
+    /** The nodes that have lost their disk since all nodes were last able to vote. */
     private final Set<String> lost = new TreeSet<>();
 
+    /** The largest size that {@link #lost} has reached. */
     private int maxLost;
+    /** Whether all nodes have been able to vote at some point, which completes the first voter list. */
     private boolean hadVoters;
+    /** Whether a disk was lost, or a leave requested, before that point. */
     private boolean firstListSpoilt;
 
     LostVotes(SimCluster cluster) {
         this.cluster = cluster;
     }
 
+    /** Polls for the rest of the run, and clears the losses whenever all nodes can vote. */
     public void watch() {
         if ((!hadVoters || !lost.isEmpty()) && allVote()) {
             hadVoters = true;
@@ -38,7 +45,7 @@ public final class LostVotes {
         firstListSpoilt |= !hadVoters;
     }
 
-    /** All members have their votes, whatever the nodes say that have left. */
+    /** Records that all members can vote again. Polling can miss that, because it includes departed nodes. */
     public void restored() {
         hadVoters = true;
         lost.clear();
@@ -48,12 +55,12 @@ public final class LostVotes {
         firstListSpoilt |= !hadVoters;
     }
 
-    /** Whether the first voter list may have lacked a member, or a key the majority of its replicas. */
+    /** Whether the first voter list may have been incomplete, or a key may have lost a majority of its replicas. */
     public boolean mayNeedConfirmation() {
         return firstListSpoilt || cluster.judgedQuorum().n() - maxLost < majority();
     }
 
-    /** Whether all replicas may be gone that took some round's write. */
+    /** Whether all replicas that accepted some Paxos write may have lost their disks. */
     public boolean mayHaveLostWrites() {
         return maxLost >= majority();
     }

@@ -15,29 +15,35 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/** Looks at the member list of each node after every event, and so knows of a step of a move as soon as any node does. */
+/**
+ * A global view of the cluster's layout changes (moves), built by inspecting each node's topology after every event. It checks that nodes
+ * never disagree on a layout version, and announces each phase of a move, so that faults can target it.
+ */
 public final class MoveHistory {
     private final SimCluster cluster;
+    /** The topology that each node had when it was last inspected. */
     private final Map<String, Topology> lastSeen = new HashMap<>();
+    /** The first layout seen with each version. All later ones must equal it. */
     private final Map<Long, ElectedLayout> byVersion = new HashMap<>();
     private final Set<Move> begun = new HashSet<>();
-    /** Nodes that the operator is about to stop. */
+    /** The nodes that get no more client requests, because the operator is about to stop them. */
     private final Set<String> retired = new HashSet<>();
 
     private BiConsumer<Moment, SimNode> listener = (moment, node) -> {};
     private Topology newest = Topology.NONE;
+    /** The cluster's count of election calls at the previous event. */
     private long electionCalls;
     private boolean avoidsAll;
 
-    /** The moments of a move that faults and requests aim at. */
+    /** The phases of a move that faults and requests target. */
     public enum Moment {
-        /** A call of an election has arrived while no move is under way. */
+        /** An election call has arrived while no move is in progress. */
         BEFORE_BEGINNING,
-        /** The first node has the move in its member list. */
+        /** The move has first appeared in a node's topology. */
         BEGINNING,
-        /** A call of an election has arrived during a move. */
+        /** An election call has arrived during a move. */
         BEFORE_END,
-        /** The first node has switched, or called the move off. */
+        /** The first node has switched to the new layout, or cancelled the move. */
         END
     }
 
@@ -46,17 +52,17 @@ public final class MoveHistory {
         cluster.time().afterEachEvent(this::observe);
     }
 
-    /** Sets who hears of each moment, and of the node that knows more than the others then; that is null in an election. */
+    /** Sets the listener for phases. It also receives the first node to reach the phase, or null for an election call. */
     public void onMoment(BiConsumer<Moment, SimNode> other) {
         listener = other;
     }
 
-    /** All that any node has ever known. */
+    /** Returns the merge of all topologies that any node has had. */
     public Topology newest() {
         return newest;
     }
 
-    /** N, W and R in force, and those of a move under way. */
+    /** Returns the current N, W and R, followed by those of a move in progress if it sets any. */
     public List<QuorumSpec> quorums() {
         ElectedLayout layout = newest.layout();
         QuorumSpec present = layout.quorumOr(cluster.settings().spec());
@@ -65,7 +71,7 @@ public final class MoveHistory {
                 : List.of(present);
     }
 
-    /** Whether no move is under way or wanted, and nobody is joining. */
+    /** Whether no move is in progress or requested, and no node is joining. */
     public boolean isAtRest() {
         return !newest.layout().isMoving()
                 && newest.layout().wanted() == null
@@ -80,7 +86,7 @@ public final class MoveHistory {
                 && !retired.contains(node.id());
     }
 
-    /** Keeps clients from asking for all replicas, while members may be dead and yet no request may fail. */
+    /** Stops clients from using the quorum level ALL, for runs in which members are down but no request may fail. */
     public void avoidAll(boolean avoids) {
         avoidsAll = avoids;
     }
@@ -97,7 +103,7 @@ public final class MoveHistory {
         retired.remove(node.id());
     }
 
-    /** Whether a member came or went without a move, and the first list does not know it. */
+    /** Whether a node's own topology lacks a join or leave that happened without a move. */
     boolean lacksUnelectedChange(Topology own, Topology merged) {
         return merged.entries().stream()
                 .filter(entry -> begun.stream().noneMatch(move -> makes(move, entry)))
@@ -114,7 +120,7 @@ public final class MoveHistory {
                         : move.leaving().contains(entry.id()));
     }
 
-    @SuppressWarnings("ReferenceEquality") // nearly every event leaves the very same list in force
+    @SuppressWarnings("ReferenceEquality") // nearly every event leaves the same instance in place
     private void observe() {
         for (SimNode node : cluster.nodes()) {
             Topology known = node.isRunning() ? node.process().topology() : null;

@@ -8,13 +8,16 @@ import io.kvorum.version.Record;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Checks the counter of a node's quota for all keys. It adds a quota for each first character, and the node counts those from scratch. */
+/**
+ * Checks a node's running usage counter for the quota that covers all keys. It adds one quota per first character of the keys, which the
+ * node must count from scratch, and compares their sum with the counter.
+ */
 public final class QuotaRecount {
     private static final long PATIENCE_NANOS = 60_000_000_000L;
 
     private QuotaRecount() {}
 
-    /** To be called once no new keys arrive. */
+    /** Runs the check against the node's records. Call it only after writes have stopped. */
     public static void judge(SimCluster cluster, SimNode node, List<Record> held) {
         List<Quota> quotas = new ArrayList<>(cluster.tuning().quotas());
         if (quotas.isEmpty()) {

@@ -6,7 +6,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Calls and replies between the released build and any other: it says nothing of levels, and hears nothing of them. */
+/** Strips the level header from calls and replies, to imitate {@link SimBuild#RELEASED}, which neither sends nor reads it. */
 final class ReleasedSpeech {
     private ReleasedSpeech() {}
 

@@ -5,15 +5,16 @@ import io.kvorum.version.Build;
 import io.kvorum.version.Level;
 import io.vertx.core.json.JsonObject;
 
-/** What runs on a simulated node. */
+/** The software version that a simulated node runs. All of them use the current code, restricted to imitate older behaviour. */
 public enum SimBuild {
-    /** Knows the first level only, and says nothing of levels. */
+    /** The first release, which supports only level 1 and sends no level header. */
     RELEASED(Level.RELEASED),
-    /** Today's, which its setting keeps at the first level. */
+    /** The current build, held at level 1 by {@code cluster.maxLevel}. */
     HELD(latest()),
+    /** The current build, unrestricted. */
     TODAY(latest());
 
-    /** The level of a cluster that nobody holds back. */
+    /** The level that a cluster reaches when all members run {@link #TODAY}. */
     public static final int HIGHEST = latest().number();
 
     private final Level highest;
@@ -26,12 +27,12 @@ public enum SimBuild {
         return Build.running("").highest();
     }
 
-    /** The configuration of a node that runs it. */
+    /** Adds this build's settings to a node's configuration. */
     KvorumConfig configured(KvorumConfig usual) {
         return this == HELD ? usual.with(new JsonObject("{\"cluster\":{\"maxLevel\":1}}")) : usual;
     }
 
-    /** As the node's parts know it. */
+    /** Returns the description of this build that production code uses. */
     Build build() {
         return new Build(name(), highest);
     }

@@ -49,7 +49,13 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** All nodes of one simulation, and what lies between them. */
+/**
+ * A simulated cluster: its {@link SimNode}s, their network and virtual time, and the {@link History} of client operations. A test creates
+ * one, starts its nodes, advances {@link #time()}, and finally verifies {@link #history()}.
+ *
+ * <p>The cluster observes all messages, to trace them, count coverage and check invariants. It also knows facts that no node does, such as
+ * which disks were lost, from which checkers decide whether a guarantee applies to a request.
+ */
 public final class SimCluster implements SimWire.WireSpy {
     private static final byte[] RECORD = "{\"key\":".getBytes(StandardCharsets.US_ASCII);
 
@@ -65,56 +71,62 @@ public final class SimCluster implements SimWire.WireSpy {
     private final LostVotes lostVotes = new LostVotes(this);
     private final LostDisks lostDisks = new LostDisks(this);
     private final LaterWrites later;
-    /** Null when no operator changes the layout. */
+    /** The global view of moves, or null if the run does not track them. */
     private final MoveHistory moves;
 
     private final List<SimNode> nodes = new ArrayList<>();
     private final Map<String, SimNode> byId = new HashMap<>();
     private final Map<String, SimNode> byAddress = new HashMap<>();
+    /** The first write seen with each dot. All later records must agree with it. */
     private final Map<Dot, Written> writtenUnder = new HashMap<>();
-    /** Nodes that may have left, for somebody asked for it. */
+    /** The nodes whose removal was requested, whether or not it succeeded. */
     private final Set<String> askedToGo = new TreeSet<>();
-    /** Nodes that somebody was told have left, and that do not join anew whenever they start. */
+    /** The founders whose removal was acknowledged, and that must stay out. Spare nodes are exempt, because they rejoin on restart. */
     private final Set<String> letGo = new TreeSet<>();
-    /** Nodes whose disk was lost or put back, and to whom nobody has told it yet. */
+    /** The nodes whose disk was lost or rolled back, and that have not yet learned so from a peer. */
     private final Set<String> forgetful = new TreeSet<>();
-    /** Those of them that somebody will take for whole who was away while they did what they have lost. */
+    /** Those of {@link #forgetful} that a peer may wrongly vouch for, because it has not seen them since their files were copied. */
     private final Set<String> vouchedFor = new TreeSet<>();
-    /** Whether more of them were lost at once than can be noticed, and somebody was not told yet. */
+    /** Whether too many disks were lost at once for reliable detection. It is cleared when all those losses have been detected. */
     private boolean lostTogether;
 
+    /** The number of calls delivered to each path. */
     private final Map<String, Long> calls = new HashMap<>();
     private final List<Consumer<String>> reservedPurgeListeners = new ArrayList<>();
     private BiConsumer<Wire.Call, Wire.Reply> replyListener = (call, reply) -> {};
     private BiConsumer<SimNode, BusMessage<?>> busListener = (node, message) -> {};
     private long lastLossNanos = -1;
+    /** The transfer cursors seen so far, to recognize retried pages. */
     private final Set<String> pagesAskedFor = new HashSet<>();
     /** Another cluster that wrong addresses can reach; null if there is none. */
     private SimCluster neighbour;
 
+    /** Whether the run injects no faults, so that requests must not fail. */
     private boolean isCalm;
     private Tuning tuning = Tuning.NONE;
     private long tickMillis = NodeTimers.DEFAULT.tickMillis();
-    /** Null when nobody reads it. */
+    /** Receives the event log, or is null if logging is off. */
     private final Consumer<String> log;
 
-    /** What a dot is the birth mark of; a value of null is a tombstone. */
+    /** The write that a dot identifies. The value is null for a tombstone. */
     private record Written(String key, Value value, Attributes attributes) {}
 
     /**
-     * @param builds of all nodes, by their number
-     * @param log gets what a person who looks into one run wants to read; null when nobody does
+     * Creates a cluster whose nodes have not been started.
+     *
+     * @param builds the initial build of each node, including the spares
+     * @param log receives the event log; null disables logging
      */
     public SimCluster(SimSettings settings, List<SimBuild> builds, long seed, Consumer<String> log) {
         this(settings, new JsonObject(), builds, seed, log);
     }
 
-    /** @param more settings of all nodes beside the drawn ones */
+    /** Creates a cluster with extra configuration, which overrides the settings on every node. */
     public SimCluster(SimSettings settings, JsonObject more, List<SimBuild> builds, long seed, Consumer<String> log) {
         this(settings, more, builds, false, seed, log);
     }
 
-    /** @param moves whether an operator changes the layout, so that the judges must follow it */
+    /** Creates a cluster that optionally tracks moves, as the checkers require if an operator changes the layout. */
     public SimCluster(
             SimSettings settings,
             JsonObject more,
@@ -196,7 +208,7 @@ public final class SimCluster implements SimWire.WireSpy {
     }
 
     private boolean isEarly(String tombstones) {
-        // The last quarter allows for clocks that differ.
+        // Leave a quarter of the retention period as a margin for clock skew.
         long due = new SimClock(time).wallMillis() - settings.keepSeconds() * 1_000L * 3 / 4;
         return tombstones.lines().anyMatch(line -> new JsonObject(line).getLong("millis") > due);
     }
@@ -205,12 +217,14 @@ public final class SimCluster implements SimWire.WireSpy {
         return tuning;
     }
 
-    /** Holds for each node from its next start on. */
+    /** Sets the tuning, which each node picks up at its next start. */
     public void tune(Tuning other) {
         tuning = other;
     }
 
-    /** Sets the tick of nodes that start from now on. Each tick pings all peers, which is most of the work of a large cluster at rest. */
+    /**
+     * Sets the tick interval of nodes that start from now on. Each tick pings all peers, which dominates the cost of a large idle cluster.
+     */
     public void tickEvery(long millis) {
         tickMillis = millis;
     }
@@ -248,25 +262,25 @@ public final class SimCluster implements SimWire.WireSpy {
         return later;
     }
 
-    /** Null when no operator changes the layout. */
+    /** Returns the global view of moves, or null if the run does not track them. */
     public MoveHistory moves() {
         return moves;
     }
 
     /**
-     * The scale on which the history counts replicas. Where N, W and R change, each layout has W + R > N, and so makes the promises of
-     * any other such layout.
+     * Returns the N, W and R that the history is checked against. Runs with moves use fixed values: all their layouts have W + R > N, and
+     * therefore give the same guarantees.
      */
     public QuorumSpec judgedQuorum() {
         return moves == null ? settings.spec() : Rings.USUAL;
     }
 
-    /** N, W and R in force, and those of a move under way. */
+    /** Returns the current N, W and R, followed by those of a move in progress if it sets any. */
     public List<QuorumSpec> quorums() {
         return moves == null ? List.of(settings.spec()) : moves.quorums();
     }
 
-    /** From now on a request that fails breaks a promise. */
+    /** Declares the run fault-free, so that a failed request is a violation from now on. */
     public void expectNoFailure() {
         isCalm = true;
     }
@@ -279,18 +293,18 @@ public final class SimCluster implements SimWire.WireSpy {
         return overlaps;
     }
 
-    /** Whether clients know of the node. Where nodes come and go by moves, they call only those that have found their cluster. */
+    /** Whether clients send requests to the node. In runs with moves, they use only nodes that have found their cluster. */
     boolean isCalled(SimNode node) {
         return moves == null || moves.serves(node);
     }
 
-    /** Any node that clients know of, whether it runs or not. */
+    /** Picks a random node for a client's request. The node may be down. */
     public SimNode anyCalled(Random random) {
         List<SimNode> called = nodes.stream().filter(this::isCalled).toList();
         return called.isEmpty() ? nodes.get(0) : called.get(random.nextInt(called.size()));
     }
 
-    /** The nodes that run, and that clients know of. */
+    /** Returns the running nodes that clients send requests to. */
     public List<SimNode> running() {
         return nodes.stream().filter(node -> node.isRunning() && isCalled(node)).toList();
     }
@@ -303,7 +317,7 @@ public final class SimCluster implements SimWire.WireSpy {
                         && node.process().coordinator().formerReplicas().haveAllCleanedUp());
     }
 
-    /** All nodes, those that have not joined yet included. */
+    /** Returns all nodes, including spares that have not joined. */
     public List<SimNode> nodes() {
         return nodes;
     }
@@ -312,25 +326,28 @@ public final class SimCluster implements SimWire.WireSpy {
         return byId.get(id);
     }
 
-    /** From now on the node is reached only at this address. */
+    /** Moves the node to a new address, and frees its old one. */
     public void changeAddress(SimNode node, String address) {
         byAddress.values().remove(node);
         byAddress.put(address, node);
     }
 
-    /** The node at the address, null where there is none. */
+    /** Returns the node at an address in this cluster or its neighbour, or null if there is none. */
     public SimNode nodeAt(String address) {
         return byAddress.getOrDefault(address, neighbour == null ? null : neighbour.byAddress.get(address));
     }
 
-    /** The nodes that hold the key by this member list, in preference order. */
+    /** Returns the key's replicas under a topology, in preference order. */
     public List<SimNode> replicas(Topology topology, String key) {
         return Layout.of(topology, settings.spec(), settings.vnodes()).ring().replicas(key).nodes().stream()
                 .map(this::node)
                 .toList();
     }
 
-    /** Whether no node knows of a change of the member list of which this one does not: two halves may each have made one. */
+    /**
+     * Whether the node knows every topology change that any running node knows. Comparing epochs is not enough, because both sides of a
+     * partition may have made a change.
+     */
     public boolean knowsNewestMembers(SimNode node) {
         SimProcess process = node.process();
         if (process == null || process.topology() == null) {
@@ -348,12 +365,12 @@ public final class SimCluster implements SimWire.WireSpy {
         return true;
     }
 
-    /** A node that has not heard of a move has no excuse: its quorums meet those of the others. */
+    /** Missing a move does not make a topology outdated, because its quorums must still overlap with those of the other nodes. */
     private boolean isOutdated(Topology own, Topology newest) {
         return moves == null ? !newest.equals(own) : moves.lacksUnelectedChange(own, newest);
     }
 
-    /** Nodes that everybody who runs takes for members. */
+    /** Counts the nodes that all running members regard as members, excluding those whose removal was requested. */
     public int membersForAll() {
         Set<String> members = new TreeSet<>(nodes.stream().map(SimNode::id).toList());
         for (SimNode node : nodes) {
@@ -368,7 +385,7 @@ public final class SimCluster implements SimWire.WireSpy {
         return members.size();
     }
 
-    /** Somebody asks that the node be let go; it may be at any time from now on. */
+    /** Records that the node's removal was requested. It may take effect at any later time. */
     public void askedToGo(String id) {
         askedToGo.add(id);
         lostVotes.askedToGo();
@@ -378,7 +395,7 @@ public final class SimCluster implements SimWire.WireSpy {
         return !askedToGo.isEmpty();
     }
 
-    /** Somebody was told that the node has left. */
+    /** Records that the node's removal was acknowledged. */
     public void letGo(String id) {
         coverage.count("node let go");
         if (nodes.indexOf(node(id)) < settings.nodes()) {
@@ -386,7 +403,7 @@ public final class SimCluster implements SimWire.WireSpy {
         }
     }
 
-    /** Once all members have received their ranges, nobody asks a node that has left, and the operator may wipe it. */
+    /** Stops counting departed nodes as holders of writes once all members have their ranges. The operator may then wipe them. */
     private void relieveDepartedNodes() {
         SimProcess newest = running().stream()
                 .map(SimNode::process)
@@ -400,7 +417,7 @@ public final class SimCluster implements SimWire.WireSpy {
         }
     }
 
-    /** A node's disk lost what it held, and perhaps was the only one that knew who had left. */
+    /** Records that a node lost data. Its disk may have held the only record of a removal, so earlier removals are no longer checked. */
     void lostDisk(String id, boolean unnoticed) {
         relieveDepartedNodes();
         history.lostDisk(id, unnoticed ? History.NOTHING : judgedQuorum().w());
@@ -416,8 +433,8 @@ public final class SimCluster implements SimWire.WireSpy {
     }
 
     /**
-     * A node's disk got the files of an earlier moment. Whoever was away ever since knows no better than they, and finds
-     * nothing wrong with the node; and what the node once knew of others it may know no more.
+     * Records that a disk was rolled back, and finds the losses that may now go undetected. A peer that has been down since the files were
+     * copied sees nothing wrong with them, and the restored node has itself forgotten what it learned about others.
      */
     void putBack() {
         for (String id : forgetful) {
@@ -427,6 +444,7 @@ public final class SimCluster implements SimWire.WireSpy {
         }
     }
 
+    /** Whether the node's next incarnation would be consistent with what the witness remembers of it. */
     private boolean mayVouch(SimNode witness, String id) {
         Incarnations incarnations = node(id).incarnationsOnDisk();
         Incarnations theirs = witness.incarnationsOnDisk();
@@ -438,17 +456,14 @@ public final class SimCluster implements SimWire.WireSpy {
         return next.own().follows(Incarnation.parse(known)) && !next.isBehind(Incarnation.parse(known));
     }
 
-    /** Somebody remembered more of the node than it does itself. */
+    /** Records that the node has learned from a peer that it lost data. */
     void foundBehind(String id) {
         forgetful.remove(id);
         lostTogether &= !forgetful.isEmpty();
         vouchedFor.remove(id);
     }
 
-    /**
-     * So many disks may be lost, and nobody has told the nodes on them yet, that these are each other's witnesses for being
-     * new: see {@code replication.LifeWatch}.
-     */
+    /** Notes if so many losses are undetected that the affected nodes can confirm each other as new; see {@code IncarnationMonitor}. */
     private void noteIfTooManyAreLost() {
         int w = judgedQuorum().w();
         long others = nodes.stream()
@@ -461,11 +476,11 @@ public final class SimCluster implements SimWire.WireSpy {
                         .orElse(settings.nodes())
                 - 1L;
         long witnesses = Math.min(others, Math.max(1, Math.max(w - 1, others - (w - 1))));
-        // One that is told remembers the others no better for it.
+        // The flag is sticky: a node that learns of its own loss still remembers nothing about the others.
         lostTogether |= forgetful.size() > witnesses;
     }
 
-    /** Whether a read may miss what a lost disk had: too many were, or somebody who was away finds nothing wrong with one. */
+    /** Whether a read may legitimately miss a write, because too many disks were lost or a peer may vouch for a rolled-back one. */
     public boolean mayMissLoss() {
         noteIfTooManyAreLost();
         boolean may = lostTogether || !vouchedFor.isEmpty();
@@ -475,7 +490,7 @@ public final class SimCluster implements SimWire.WireSpy {
         return may;
     }
 
-    /** Looks whether all that left are gone from this list. */
+    /** Checks that no removed node is a member of the topology. */
     public void requireLetGo(Topology topology) {
         for (String id : letGo) {
             if (topology.isMember(id)) {
@@ -484,19 +499,19 @@ public final class SimCluster implements SimWire.WireSpy {
         }
     }
 
-    /** When a disk last lost what it held; negative when none did. */
+    /** Returns the time of the latest disk loss, or -1 if there was none. */
     public long lastLossNanos() {
         return lastLossNanos;
     }
 
-    /** How many calls between nodes have arrived at these paths below {@code /internal/}. */
+    /** Counts the calls delivered to these paths under {@code /internal/}. */
     public long calls(String... paths) {
         return Arrays.stream(paths)
                 .mapToLong(path -> calls.getOrDefault("/internal/" + path, 0L))
                 .sum();
     }
 
-    /** As {@link #calls} for the steps of elections, and cheap enough to be asked after every event. */
+    /** Counts the election calls, cheaply enough to be polled after every event. */
     long electionCalls() {
         return calls.getOrDefault("/internal/elect", 0L);
     }
@@ -511,12 +526,13 @@ public final class SimCluster implements SimWire.WireSpy {
         }
     }
 
+    /** Adds a node's event to both the trace hash and the log. */
     public void trace(String what, String node) {
         time.trace(what, node.hashCode());
         log(() -> node + ": " + what);
     }
 
-    /** A promise was broken. */
+    /** Records an invariant violation. It is thrown when the history is next verified. */
     public void broken(Violation violation) {
         log(violation::getMessage);
         history.broken(violation);
@@ -560,7 +576,7 @@ public final class SimCluster implements SimWire.WireSpy {
         return lostDisks;
     }
 
-    /** What shows in no call between nodes: values that are set aside, and the purge of a member that a move has left alone. */
+    /** Records events that never cross the network: values being set aside, and purges by a sole member after a move. */
     void noteBusMessage(SimNode node, BusMessage<?> message) {
         busListener.accept(node, message);
         if (message instanceof StorageMessages.SetAside aside) {
@@ -585,7 +601,7 @@ public final class SimCluster implements SimWire.WireSpy {
         }
     }
 
-    /** Registers and followed keys have judges of their own. */
+    /** Whether the history covers the key. Registers and watched keys have their own checkers. */
     private boolean hasHistory(String key) {
         return !key.startsWith(Registers.PREFIX) && !WatchedKeys.ALL.contains(key);
     }
@@ -610,12 +626,12 @@ public final class SimCluster implements SimWire.WireSpy {
         }
     }
 
-    /** The listener hears each response between nodes, as it is sent. */
+    /** Sets the listener that sees each response between nodes as it is sent. */
     public void onReply(BiConsumer<Wire.Call, Wire.Reply> listener) {
         replyListener = listener;
     }
 
-    /** The listener hears each message between the parts of a node, as it is sent. */
+    /** Sets the listener that sees each event bus message inside a node as it is sent. */
     public void onBusMessage(BiConsumer<SimNode, BusMessage<?>> listener) {
         busListener = listener;
     }
@@ -639,7 +655,7 @@ public final class SimCluster implements SimWire.WireSpy {
         }
     }
 
-    /** The listener hears each reserved key that a replica is told to remove. */
+    /** Adds a listener that receives each reserved key that a replica is told to purge. */
     public void onReservedPurge(Consumer<String> listener) {
         reservedPurgeListeners.add(listener);
     }
@@ -662,7 +678,7 @@ public final class SimCluster implements SimWire.WireSpy {
         return known != null && known.value() != null && coverage.times("values set aside") > 0;
     }
 
-    /** One dot is one write of one key, wherever its record turns up. */
+    /** Checks an encoded record against the invariant that a dot identifies exactly one write of one key. */
     public void checkDots(byte[] line) {
         try {
             var record = RecordCodec.decode(line);
@@ -672,7 +688,7 @@ public final class SimCluster implements SimWire.WireSpy {
                         && (record.versioned().isReserved()
                                 || sibling.expiresMillis() != Expiry.NEVER_MILLIS
                                 || isSetAside(sibling))) {
-                    // Rounds and replicas write down under its dot that a value has ended.
+                    // A value that expires or is set aside legitimately becomes a tombstone with the same dot.
                     continue;
                 }
                 Written written = new Written(

@@ -16,18 +16,22 @@ import io.vertx.core.Future;
 import java.util.Random;
 import java.util.function.Function;
 
-/** A front loop of a simulated process, with the event bus as it sees it: messages to the home loop and their answers take time. */
+/**
+ * A front loop of a simulated process, in place of {@code FrontVerticle}. It is also that loop's view of the event bus, on which requests
+ * to the home loop and their responses are delayed by a {@link SimHop}.
+ */
 final class SimFront implements Bus {
     private final SimBus ofProcess;
     private final SimHop toHome;
     private final SimHop fromHome;
     private final Coverage coverage;
     private final NodeBus bus;
+    /** The bus address that this loop serves. Messages to it need no hop. */
     private String ownAddress;
-    /** Null until the home loop's coordinator has begun. */
+    /** This loop's coordinator, or null until the home loop's has started. */
     private FrontService service;
 
-    /** @param number of the front loop, from 1 on */
+    /** Creates the front loop with the given number, counted from 1. */
     SimFront(String node, int number, SimCluster cluster, SimLoop loop, SimBus ofProcess, Random random) {
         this.ofProcess = ofProcess;
         this.toHome = new SimHop(cluster.time(), loop, random);
@@ -40,7 +44,7 @@ final class SimFront implements Bus {
         return bus;
     }
 
-    /** Takes requests, as {@code FrontVerticle} does. */
+    /** Starts accepting requests. They are passed to the home loop until {@link #begin} is called. */
     void start(KvorumConfig config) {
         long timeoutMillis = RequestRules.waitMillis(config.quorum().maxTimeoutMs());
         bus.serve(
@@ -49,7 +53,7 @@ final class SimFront implements Bus {
                         service == null ? bus.toHomeLoop().ask(question, timeoutMillis) : service.request(question));
     }
 
-    /** Coordinates from now on. */
+    /** Starts coordinating requests on this loop. */
     void begin(
             KvorumConfig config,
             CoordinatorService home,
@@ -67,7 +71,7 @@ final class SimFront implements Bus {
         service = new FrontService(config, home, view, ports, listener);
     }
 
-    /** Items that wait to be sent to peers, once it has begun. */
+    /** Counts the items queued for peers. Call it only after {@link #begin}. */
     int waitingForPeers() {
         return service.waitingForPeers();
     }

@@ -12,7 +12,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Counts what one simulated process tells of itself. */
+/**
+ * Turns the storage, replication and transfer events of one simulated process into coverage points and trace entries. The event names are
+ * part of the trace hash, and tests require them by name.
+ */
 final class SimListener implements StorageListener, ReplicationListener, TransferListener {
     private final String node;
     private final Coverage coverage;
@@ -20,11 +23,14 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
     private final Consumer<Supplier<String>> log;
     private final Consumer<Throwable> fatal;
     private final Runnable foundBehind;
+    /** Whether the node has reported that it cannot check its old files without the operator. */
     private boolean awaitsOperator;
 
     /**
-     * @param fatal told that the disk cannot be trusted any more
-     * @param foundBehind told that the node has learned that it lacks data
+     * Creates the listener for one incarnation of a node.
+     *
+     * @param fatal is called when the process must exit, as after a failed fsync
+     * @param foundBehind is called when the node learns from a peer that it has lost data
      */
     SimListener(
             String node,

@@ -35,13 +35,19 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** A machine with a disk and a clock, on which a node lives one life after the other. */
+/**
+ * A simulated machine. Its disk, clock and configuration survive crashes, while each {@link #start} creates a new {@link SimProcess}. Tests
+ * inject process and disk faults through this class.
+ *
+ * <p>It also acts as supervisor and operator: it restarts a process that exits with an error, and salvages or wipes a corrupt disk. At each
+ * start it checks that recovery accepts intact files and refuses corrupt ones.
+ */
 public final class SimNode {
     private static final long RETRY_MILLIS = 700;
     private static final long MIN_DISK_NANOS = 20_000;
     private static final int USUAL_DISK_NANOS = 300_000;
     private static final int LOG_SPACE_BYTES = 1024;
-    /** One of so many is refused. */
+    /** The disk refuses one in this many in-place overwrites. */
     private static final int REFUSED_OVERWRITES = 20;
 
     private final SimCluster cluster;
@@ -50,28 +56,37 @@ public final class SimNode {
     private final Random random;
     private KvorumConfig config;
     private SimListener listener;
+    /** The store thread of the latest incarnation, or null if that uses the memory engine. */
     private SimStoreThread latestStoreThread;
     private SimBuild build;
-    /** The next process is of this one. */
+    /** The build that the next incarnation will run. */
     private SimBuild nextBuild;
 
     private FaultyDisk disk = new FaultyDisk();
+    /** The current incarnation, or null while the node is down. */
     private SimProcess process;
+    /** The loop of the latest incarnation, or null before the first start. Callbacks compare it to detect a restart. */
     private SimLoop loop;
+    /** The upper bound of the extra latency of a slow disk; 0 for a healthy one. */
     private long extraDiskNanos;
-    /** Null while the node has the memory of the cluster's {@link Tuning}. */
+    /** This node's own memory limits, or null to use those of the cluster's {@link Tuning}. */
     private MemorySettings ownMemory;
 
+    /** Whether the crash armed by {@link #crashInDiskWork} is a power loss rather than a kill. */
     private boolean powerGoes;
+    /** Whether the supervisor restarts the process after it exits. */
     private boolean wanted;
+    /** Whether the next start uses {@code --salvage}. */
     private boolean salvageNext;
+    /** Whether a corrupt disk is always salvaged. Otherwise it is wiped half of the time. */
     private boolean alwaysSalvages;
-    /** Bits were flipped on the disk, so a refusal to start is right. */
+    /** Whether files were corrupted since the last successful start, so that the node may refuse to start. */
     private boolean damaged;
 
-    /** The damage cannot be a torn tail, so a start without a refusal is wrong. */
+    /** Whether the corruption cannot be mistaken for a torn write, so that the node must refuse to start. */
     private boolean mustRefuse;
 
+    /** When the latest pause ended: {@code Long.MAX_VALUE} during a pause, and -1 before the first. */
     private long lastPausedNanos = -1;
     private Throwable startFailure;
 
@@ -97,21 +112,22 @@ public final class SimNode {
         return disk;
     }
 
-    /** Whether there is a process that takes connections. */
+    /** Whether a process exists, even if it is starting, stopping or paused. */
     public boolean isRunning() {
         return process != null && !loop.hasExpired();
     }
 
+    /** Whether the process has finished starting, and is neither stopping nor paused. */
     public boolean isUp() {
         return isRunning() && process.isUp() && !loop.isPaused();
     }
 
-    /** The process, null while there is none. */
+    /** Returns the current process, or null while the node is down. */
     public SimProcess process() {
         return isRunning() ? process : null;
     }
 
-    /** From its next start on the node is of this build. */
+    /** Installs a build, which takes effect at the next start. */
     public void exchange(SimBuild other) {
         nextBuild = other;
     }
@@ -121,7 +137,7 @@ public final class SimNode {
         return isUp() && listener.awaitsOperator();
     }
 
-    /** Ends the random stalls of the running process's store, if it is on disk. */
+    /** Stops injecting stalls into the current process, if it uses the disk engine. */
     public void endStalls() {
         if (latestStoreThread != null) {
             latestStoreThread.endStalls();
@@ -132,17 +148,17 @@ public final class SimNode {
         return config;
     }
 
-    /** From its next start on the node has this configuration. */
+    /** Replaces the configuration, with effect from the next start. */
     public void configure(KvorumConfig other) {
         config = other;
     }
 
-    /** What runs, or ran last. */
+    /** Returns the build of the latest incarnation. */
     public SimBuild build() {
         return build;
     }
 
-    /** Whoever runs the nodes reads that a cluster which has risen takes no other build any more. */
+    /** Returns the build to start. Once the cluster's level has risen, an operator would start only the current one. */
     private SimBuild allowed(SimBuild wish) {
         if (wish == SimBuild.TODAY || !clusterHasRisen()) {
             return wish;
@@ -151,7 +167,7 @@ public final class SimNode {
         return SimBuild.TODAY;
     }
 
-    /** Whether the others refuse what runs here. */
+    /** Whether the cluster's level has risen beyond this node's build. */
     public boolean isTooOld() {
         return build != SimBuild.TODAY && clusterHasRisen();
     }
@@ -165,7 +181,7 @@ public final class SimNode {
         return identity != null && !new String(identity, StandardCharsets.UTF_8).contains("\"format\":1");
     }
 
-    /** Starts the node and, as a supervisor does, starts it again whenever it ends by itself. */
+    /** Starts a process unless one is running, and enables automatic restarts. Advance time to let it come up. */
     public void start() {
         wanted = true;
         if (isRunning()) {
@@ -192,7 +208,7 @@ public final class SimNode {
         SimStoreThread storeThread =
                 engine == EngineType.DISK ? new SimStoreThread(loop, random, cluster.coverage()) : null;
         latestStoreThread = storeThread;
-        // Half of all lives are without a loop that can.
+        // Half of the memory engine's incarnations can use asynchronous kernel I/O.
         disk.overwriteOn(random.nextBoolean() && storeThread == null ? loop.kernel() : null);
         disk.refuseOverwrites(() -> random.nextInt(REFUSED_OVERWRITES) == 0);
         Tuning tuning = cluster.tuning();
@@ -232,7 +248,7 @@ public final class SimNode {
         if (mustRefuse && !salvageNext) {
             cluster.broken(new Violation(Promise.DAMAGE_IS_REPORTED, id + " started as if its files were whole"));
         }
-        // All files were read whole, so whatever was wrong with them is known now. A salvage has said so and mended it.
+        // Recovery has read all files, so any corruption has now been reported and salvaged.
         damaged = false;
         mustRefuse = false;
         salvageNext = false;
@@ -259,7 +275,7 @@ public final class SimNode {
                 EngineType.MEMORY);
     }
 
-    /** From its next start on the node has this memory; with null, as much as the others. */
+    /** Sets this node's memory limits, with effect from the next start. Null restores those of the cluster. */
     public void limitMemory(MemorySettings memoryOrNull) {
         ownMemory = memoryOrNull;
     }
@@ -273,7 +289,7 @@ public final class SimNode {
         return extraDiskNanos == 0 ? usual : usual + (long) (random.nextDouble() * extraDiskNanos);
     }
 
-    /** What a task of the process threw. */
+    /** Handles an exception from a task of the process. Anything but an injected crash or I/O error is a violation. */
     private void broken(Throwable failure) {
         if (failure instanceof PowerLoss) {
             cluster.coverage().count(powerGoes ? "power lost inside disk work" : "killed inside disk work");
@@ -322,7 +338,7 @@ public final class SimNode {
         restartSoon();
     }
 
-    /** As a supervisor does. */
+    /** Restarts the process after a delay, as a supervisor would. */
     private void restartSoon() {
         cluster.time().after(RETRY_MILLIS * 1_000_000, () -> {
             if (wanted) {
@@ -331,13 +347,18 @@ public final class SimNode {
         });
     }
 
-    /** Hands a call to the process. */
+    /** Delivers a peer's call to the process. */
     void receive(Wire.Call call, Consumer<Wire.Reply> reply, Runnable reset) {
         SimProcess incarnation = process;
         loop.run(() -> incarnation.receive(incarnation.answer(call), done -> reply.accept(done.result()), reset));
     }
 
-    /** Hands a client's request to the process. */
+    /**
+     * Delivers a client's request to the process, which must be running.
+     *
+     * @param answered receives the completed response
+     * @param reset runs instead if the process is killed first; after a power loss, neither callback runs
+     */
     public <A> void receive(BusMessage<A> message, long timeoutMillis, Consumer<Future<A>> answered, Runnable reset) {
         SimProcess incarnation = process;
         Runnable ended = cluster.isCalm() && message instanceof CoordinatorMessages.Write write
@@ -347,19 +368,19 @@ public final class SimNode {
         loop.run(() -> incarnation.receive(incarnation.request(message, timeoutMillis), noted, reset));
     }
 
-    /** What the node itself has of a key, null when it never heard of it. */
+    /** Reads the key's record directly from this node's storage. Returns null if there is none. */
     public Record held(String key) {
         Fetched fetched = process.storage().handle(Fetch.of(key)).result();
         return fetched.found().get(0).record();
     }
 
-    /** The same as a state, which is empty then. */
+    /** Reads the key's versions directly from this node's storage. They are empty if there is no record. */
     public Versioned state(String key) {
         Record held = held(key);
         return held == null ? Versioned.empty() : held.versioned();
     }
 
-    /** Whether the node takes part in the rounds of all its keys. */
+    /** Whether the node can vote in Paxos rounds for all its keys. */
     public boolean votes() {
         return isUp()
                 && !process.isReceiving()
@@ -376,12 +397,12 @@ public final class SimNode {
         return loop != null;
     }
 
-    /** SIGKILL: what was written is in the cache still. */
+    /** Crashes the process like SIGKILL. Unsynced writes survive in the page cache, and connections are reset. */
     public void kill() {
         crash(false);
     }
 
-    /** The plug is pulled: of what was not synced any part may be gone. */
+    /** Cuts the power. Any part of the unsynced writes may be lost, and callers are left to time out. */
     public void losePower() {
         crash(true);
     }
@@ -397,7 +418,7 @@ public final class SimNode {
         powerGoes = false;
     }
 
-    /** Ends the process inside its disk work, at the operation with this number from now on. */
+    /** Arms a kill or power loss that interrupts a future disk operation, counted from now. */
     public void crashInDiskWork(int operation, boolean power) {
         if (isRunning()) {
             powerGoes = power;
@@ -405,7 +426,7 @@ public final class SimNode {
         }
     }
 
-    /** SIGTERM. */
+    /** Begins a graceful shutdown, like SIGTERM. */
     public void stop() {
         wanted = false;
         if (!isRunning()) {
@@ -424,7 +445,7 @@ public final class SimNode {
         });
     }
 
-    /** Nobody starts the node again before {@link #start} is called. */
+    /** Disables automatic restarts until the next {@link #start}. */
     public void leaveDown() {
         wanted = false;
     }
@@ -436,7 +457,7 @@ public final class SimNode {
         }
     }
 
-    /** Whether the node was paused at any time since then. */
+    /** Whether the node was paused at or after the given time. */
     public boolean wasPausedSince(long nanos) {
         return lastPausedNanos >= nanos;
     }
@@ -452,11 +473,12 @@ public final class SimNode {
         return latestStoreThread != null && latestStoreThread.hasStalledLongSince(nanos);
     }
 
+    /** Adds a random latency of up to this much to each disk operation. 0 heals the disk. */
     public void slowDisk(long nanos) {
         extraDiskNanos = nanos;
     }
 
-    /** The disk is replaced by an empty one; only while the node is down. */
+    /** Replaces the disk with an empty one. The node must be down. */
     public void wipe() {
         cluster.coverage().count("disk wiped");
         cluster.trace("wipe", id);
@@ -467,12 +489,12 @@ public final class SimNode {
         cluster.lostDisk(id, false);
     }
 
-    /** Whether a bit of its files turned over that it has not read since. */
+    /** Whether files were corrupted since the last successful start. */
     public boolean isDamaged() {
         return damaged;
     }
 
-    /** All files as they are now. */
+    /** Returns a deep copy of the disk's files, by name. */
     public Map<String, byte[]> backup() {
         Map<String, byte[]> files = new TreeMap<>();
         disk.files().forEach((name, bytes) -> files.put(name, bytes.clone()));
@@ -480,9 +502,9 @@ public final class SimNode {
     }
 
     /**
-     * The disk gets the files of an earlier moment; only while the node is down.
+     * Rolls the disk back to an earlier copy, and tells the checkers about the loss. The node must be down.
      *
-     * @param unnoticed whether nobody can tell: the files are of the node's last start, and the operator left them so
+     * @param unnoticed whether the cluster may be unable to detect the rollback, as with an unmodified copy from the latest incarnation
      */
     public void restore(Map<String, byte[]> files, boolean unnoticed) {
         cluster.coverage().count("old data restored");
@@ -496,7 +518,10 @@ public final class SimNode {
         }
     }
 
-    /** The disk holds these files, which are salvaged if the node refuses them; only while the node is down. */
+    /**
+     * Replaces the disk's files with possibly corrupt or foreign ones, without relaxing the history's checks. They are salvaged if the node
+     * refuses them as corrupt. The node must be down.
+     */
     public void damage(Map<String, byte[]> files) {
         cluster.trace("damage", id);
         disk = FaultyDisk.holding(files);
@@ -504,7 +529,7 @@ public final class SimNode {
         alwaysSalvages = true;
     }
 
-    /** What the disk says of this node's life and the others'; null when it says nothing that can be read. */
+    /** Reads the stored incarnations of this node and its peers. Returns null if the file is missing or corrupt. */
     Incarnations incarnationsOnDisk() {
         byte[] line = disk.files().get("lives.json");
         try {
@@ -515,9 +540,9 @@ public final class SimNode {
     }
 
     /**
-     * One bit of the disk turns over; only while the node is down.
+     * Flips a random bit in the log or the snapshot. The node must be down.
      *
-     * @param mayGoUnnoticed whether it may be one that looks like a torn tail
+     * @param mayGoUnnoticed if false, the flip is skipped unless recovery is certain to detect it
      */
     public void flipBit(boolean mayGoUnnoticed) {
         Map<String, byte[]> all = backup();

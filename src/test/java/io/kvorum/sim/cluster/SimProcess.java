@@ -52,7 +52,10 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** One life of a node between a start and an end, assembled as the real one is. */
+/**
+ * One incarnation of a {@link SimNode}, from its start until it exits or crashes. It wires the production storage, discovery and
+ * coordinator services to simulated ports, as the verticles of a real node wire them to real ones.
+ */
 public final class SimProcess {
     private static final long REQUEST_GRACE_MILLIS = 250;
 
@@ -69,12 +72,15 @@ public final class SimProcess {
     private final CoordinatorService.Ports ports;
     private final NodeView view;
     private final InternalCalls calls;
-    /** What the callers of calls under way hear when the process is killed. */
+    /** One callback per request in flight, which resets the caller's connection if the process is killed. */
     private final Set<Runnable> resets = new LinkedHashSet<>();
 
     private Status status = Status.STARTING;
+    /** Whether responses to peers carry the node's health diagnosis. They do only in tuned runs. */
     private boolean reportsSickness;
+    /** Whether responses to peers announce a shutdown. */
     private boolean isDraining;
+    /** This and the following fields are null until startup reaches them. */
     private Executor storeThread;
     private StorageService storage;
     private SimTables tables;
@@ -116,7 +122,7 @@ public final class SimProcess {
         this.calls = new InternalCalls(busOfAnyServer(), conflicts::config, clock, view, () -> status);
     }
 
-    /** Where there are front loops, they have the HTTP servers. */
+    /** Returns the bus on which a request enters: that of a random front loop, or the home loop's if there are none. */
     private NodeBus busOfAnyServer() {
         return fronts.isEmpty()
                 ? ports.bus()
@@ -125,9 +131,9 @@ public final class SimProcess {
     }
 
     /**
-     * Starts from the ground up, as {@link io.kvorum.node.Node} does.
+     * Starts storage, discovery and the coordinator in that order, as {@link io.kvorum.node.Node} does.
      *
-     * @param thread null for a store in memory, which runs on the loop
+     * @param thread the disk engine's thread, or null for the memory engine, which runs on the loop
      */
     Future<Void> start(
             StorageSettings settings, SimTables tables, SimStoreThread thread, Tuning tuning, long snapshotMillis) {
@@ -188,7 +194,7 @@ public final class SimProcess {
         return read.future();
     }
 
-    /** Completes when the node serves, or waits for others that may start later. */
+    /** Completes when the coordinator has started, or discovery is waiting for peers that may start only after this node is ready. */
     private Future<Void> open() {
         Promise<Void> ready = Promise.promise();
         discovery.unhurried().onSuccess(waits -> ready.tryComplete());
@@ -221,7 +227,7 @@ public final class SimProcess {
         });
     }
 
-    /** What a move asks of a node. The real status comes from the metrics, which a simulated node does not have. */
+    /** Builds the part of the status that moves need. A real node takes it from its metrics, which are not simulated. */
     private Future<NodeStatus> status() {
         return ports.bus()
                 .ask(new StorageMessages.GetStats(), REQUEST_GRACE_MILLIS)
@@ -256,7 +262,7 @@ public final class SimProcess {
         return status == Status.UP;
     }
 
-    /** The topology in force, null before the node knows it. */
+    /** Returns the current topology, or null before the node has one. */
     public Topology topology() {
         return view.topology();
     }
@@ -271,17 +277,17 @@ public final class SimProcess {
         return view.readGate().isClosed();
     }
 
-    /** Null before it was made. */
+    /** Returns the coordinator, or null until discovery has finished. */
     public CoordinatorService coordinator() {
         return coordinator;
     }
 
-    /** Null while not all members know conditional writes. */
+    /** Returns the Paxos voting status, or null until the coordinator exists and all members support conditional writes. */
     public VotingStatus voting() {
         return coordinator == null ? null : coordinator.paxos().voters().status();
     }
 
-    /** What {@code cluster status} says of a move; null when none is left. */
+    /** Returns the move that {@code cluster status} would show, or null if there is none. */
     public MoveStatus moveStatus() {
         return coordinator
                 .clusterHandlers()
@@ -302,7 +308,7 @@ public final class SimProcess {
         return ports.clock();
     }
 
-    /** Rows that the disk engine has read; 0 with the records in memory. */
+    /** Counts the rows that the disk engine has read; 0 with the memory engine. */
     public long rowsRead() {
         return tables.latest() == null ? 0 : tables.latest().rowsRead();
     }
@@ -316,21 +322,21 @@ public final class SimProcess {
         return storage;
     }
 
-    /** Whose forms the node writes; 0 before it knows. */
+    /** Returns the level whose formats the node writes, or 0 before it is known. */
     public int level() {
         Levels levels = view.levels();
         return levels == null ? 0 : levels.own().uses();
     }
 
-    /** Asks the coordinator, as a client's request over HTTP does. */
+    /** Sends a request to the coordinator, as the HTTP server does for a client. */
     public <A> Future<A> request(BusMessage<A> message, long timeoutMillis) {
         return busOfAnyServer().ask(message, timeoutMillis + REQUEST_GRACE_MILLIS);
     }
 
     /**
-     * Takes a call of another node, or a client's.
+     * Tracks a request in flight from a peer or a client.
      *
-     * @param reset what the caller hears when the process dies meanwhile
+     * @param reset runs instead of the response callback if the process is killed first
      */
     <T> void receive(Future<T> work, Consumer<Future<T>> done, Runnable reset) {
         resets.add(reset);
@@ -353,12 +359,12 @@ public final class SimProcess {
         return suspected == null ? null : suspected.wireName();
     }
 
-    /** Tells its peers that it is stopping, and still serves them. */
+    /** Announces a shutdown to peers, but keeps serving them. */
     public void drain() {
         isDraining = true;
     }
 
-    /** Stops from the roof down. */
+    /** Shuts down gracefully, closing storage last. */
     Future<Void> stop() {
         status = Status.STOPPING;
         if (discovery != null) {
@@ -374,7 +380,7 @@ public final class SimProcess {
                         closed -> storeThread.execute(() -> storage.close().onComplete(closed)));
     }
 
-    /** The process is no more. */
+    /** Terminates the process immediately. Callers see a connection reset after a kill, but nothing after a power loss. */
     void end(boolean callersHear) {
         loop.end();
         if (callersHear) {

@@ -10,16 +10,23 @@ import java.util.Locale;
 import java.util.Random;
 
 /**
- * How one simulated cluster is set up, drawn from the seed.
+ * The size, configuration and workload of a simulated cluster. Randomized runs {@link #draw} them from the seed, while scripted tests use
+ * fixed ones.
  *
- * @param nodes members at the beginning
- * @param spare nodes that may join later
- * @param clients how many work side by side
- * @param operations calls of all clients together
- * @param coldKeys keys that are rarely used, beside the few hot ones
- * @param thinkMillis longest pause of a client between two calls
- * @param keepSeconds how long tombstones are kept, 0 for ever
- * @param endingPercent so many of a hundred writes end by themselves
+ * @param nodes the number of founding members
+ * @param spare the number of further nodes that may join later
+ * @param spec the initial N, W and R
+ * @param segmentBytes the size of a log segment
+ * @param batchRecords the limit on records per batch
+ * @param hintRecords the limit on hints per peer
+ * @param siblings the limit on siblings per key
+ * @param snapshotMillis the interval between snapshots
+ * @param clients the number of concurrent clients
+ * @param operations the total number of operations of all clients
+ * @param coldKeys the number of rarely used keys, in addition to the {@link #HOT_KEYS}
+ * @param thinkMillis a client's maximum think time between operations
+ * @param keepSeconds how long tombstones are retained; 0 means forever
+ * @param endingPercent the percentage of writes that have a TTL
  */
 public record SimSettings(
         int nodes,
@@ -40,10 +47,12 @@ public record SimSettings(
         int thinkMillis,
         int keepSeconds,
         int endingPercent) {
+    /** The number of contended keys, which get two thirds of all operations. */
     public static final int HOT_KEYS = 3;
+    /** The timeout of a client's request. */
     public static final long TIMEOUT_MILLIS = 2_000;
     public static final long MAX_SKEW_MILLIS = 5_000;
-    /** Room for the small files and a snapshot. */
+    /** Enough bytes for the state files and a snapshot. */
     static final long DISK_RESERVE = 3_000;
 
     static final int BATCH_BYTES = 8_192;
@@ -52,7 +61,7 @@ public record SimSettings(
     private static final int PORT = 7_000;
 
     private static final int SLOW_THINK_MILLIS = 2_000;
-    /** As short as may be with these timeouts and clocks. */
+    /** The shortest tombstone retention that these timeouts and this clock skew allow. */
     public static final int SHORT_KEEP_SECONDS = 52;
 
     private static final List<QuorumSpec> SPECS = List.of(
@@ -91,17 +100,17 @@ public record SimSettings(
                 0);
     }
 
-    /** Three nodes as most people run them, and nothing at random. */
+    /** Returns fixed, typical settings for three nodes. */
     public static SimSettings ofThreeNodes() {
         return of(3);
     }
 
-    /** The same with any number of nodes. */
+    /** Returns fixed, typical settings without spare nodes. */
     public static SimSettings of(int nodes) {
         return of(nodes, 0);
     }
 
-    /** The same with nodes that may join later. */
+    /** Returns fixed, typical settings: N=3, W=2, R=2 and last write wins. */
     public static SimSettings of(int nodes, int spare) {
         return new SimSettings(
                 nodes,
@@ -124,17 +133,17 @@ public record SimSettings(
                 0);
     }
 
-    /** The same with tombstones that are removed while clients, who take their time, go on. */
+    /** Returns a copy with short tombstone retention and slow clients, so that purges overlap with the workload. */
     public SimSettings purging() {
         return with(SLOW_THINK_MILLIS, SHORT_KEEP_SECONDS, endingPercent);
     }
 
-    /** The same with values most or all of which end by themselves. */
+    /** Returns a copy in which at least half of the writes have a TTL. */
     public SimSettings ending() {
         return with(thinkMillis, keepSeconds, oneOf(new Random(operations), List.of(50, 80, 95, 100)));
     }
 
-    /** The same where conditional writes are possible. One client of plain keys is left, whose pace sets the length of the run. */
+    /** Returns a copy that allows conditional writes. It keeps one client for plain keys, whose pace sets the duration of the run. */
     public SimSettings conditional() {
         return new SimSettings(
                 nodes,
@@ -157,12 +166,12 @@ public record SimSettings(
                 endingPercent);
     }
 
-    /** The same with other numbers of machines and calls. */
+    /** Returns a copy with different numbers of nodes and operations. */
     public SimSettings sized(int otherNodes, int otherSpare, int otherOperations) {
         return with(otherNodes, otherSpare, otherOperations, thinkMillis, keepSeconds, endingPercent);
     }
 
-    /** The same with many machines. They have few tokens, which keeps a run cheap, and only memory limits their hints. */
+    /** Returns a copy for a large cluster. Few tokens keep the run cheap, and hints are in effect limited only by memory. */
     public SimSettings large(int otherNodes) {
         return new SimSettings(
                 otherNodes,
@@ -229,7 +238,7 @@ public record SimSettings(
         return id + ":" + PORT;
     }
 
-    /** The configuration of one node. One that is not among the first asks to join them, or is told who they are. */
+    /** Returns the configuration of the node with this zero-based index. Spares alternate between a join address and a peer list. */
     public JsonObject config(int number) {
         String id = id(number);
         JsonObject cluster = new JsonObject().put("vnodes", vnodes);
@@ -255,7 +264,7 @@ public record SimSettings(
                                 .put("w", spec.w())
                                 .put("r", spec.r())
                                 .put("timeoutMs", TIMEOUT_MILLIS)
-                                // By it is reckoned how long anything may be under way.
+                                // Purges assume that no request stays in flight for longer than this.
                                 .put("maxTimeoutMs", keepSeconds > 0 ? TIMEOUT_MILLIS : 30_000)
                                 .put("peerTimeoutMs", peerTimeoutMillis))
                 .put("conflicts", policy.name().toLowerCase(Locale.ROOT))
@@ -273,7 +282,7 @@ public record SimSettings(
                                 .put("diskReserveBytes", DISK_RESERVE));
     }
 
-    /** About how long the clients work. */
+    /** Estimates the duration of the workload. */
     public long lengthMillis() {
         long calls = operations / clients;
         return 1_000 + calls * (thinkMillis / 2 + 5);

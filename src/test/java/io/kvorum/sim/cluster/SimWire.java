@@ -17,7 +17,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
-/** How one simulated process calls the other nodes. */
+/**
+ * The {@link Wire} of one simulated process: it carries calls to peers over the {@link SimNetwork}. Like an HTTP client, it fails with a
+ * timeout if a message is dropped, a refused connection if the peer is down, and a reset if the peer is killed during the call.
+ */
 final class SimWire implements Wire {
     private static final int PAGES_PER_CUT = 4;
 
@@ -28,6 +31,7 @@ final class SimWire implements Wire {
     private final SimNetwork network;
     private final Function<String, SimNode> nodeAt;
     private final WireSpy spy;
+    /** The number of responses to transfer requests that had a cursor. */
     private int laterPages;
 
     /** Sees every call that arrives and every reply that is sent. */
@@ -38,8 +42,11 @@ final class SimWire implements Wire {
     }
 
     /**
-     * @param build that calls
-     * @param nodeAt the node at an address, null where there never was one
+     * Creates the wire of one incarnation.
+     *
+     * @param from the caller's node id
+     * @param build the caller's build
+     * @param nodeAt resolves an address to its node, or to null if there is none
      */
     SimWire(
             String from,
@@ -104,7 +111,7 @@ final class SimWire implements Wire {
         return answer.future();
     }
 
-    /** A sidecar answers the same whether or not it has delivered the call. */
+    /** Reports a peer that is down. A sidecar's error response hides whether the call was delivered. */
     private void missNode(Promise<Reply> answer, IOException withoutSidecar) {
         if (network.hasSidecars()) {
             answer.tryComplete(ProxyReply.NO_UPSTREAM);
@@ -113,7 +120,10 @@ final class SimWire implements Wire {
         }
     }
 
-    /** Transfers are too short to meet the faults of a run often. Only those of {@link Tuning#asIfLarge} have a second page. */
+    /**
+     * Decides whether to drop the connection instead of delivering a transfer page, because transfers are too short for random faults to
+     * hit them often. First pages are spared, so this affects only runs with {@link Tuning#asIfLarge}.
+     */
     private boolean cuts(Call call) {
         return call.path().equals(PeerCalls.TRANSFER.route().path())
                 && TransferCodec.decodeRequest(call.body().getBytes()).cursor() != null

@@ -12,38 +12,38 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * What load and hardware decide in production, scaled down to the few clients and keys of a simulation. Drawn from a random source of
- * its own: under {@link #NONE} a seed gives the same run whatever is drawn here, so seeds that are pinned to a bug run that way.
+ * Randomized thresholds and limits, like FoundationDB's knobs. They let a small simulation reach code that otherwise needs heavy load or a
+ * large machine. They are drawn from a separate random generator, so a regression seed that runs under {@link #NONE} is unaffected by new
+ * knobs.
  *
- * <p>Half the seeds defer copies early, and half have front loops. A third have a few kilobytes of record memory, half
- * of those with off-heap slabs. Two in seven split sections for anti-entropy, cleanup and the check of old files, and
- * transfer four records a page, some of which get lost.
+ * <p>Half the seeds defer copies early, and half have front loops. A third have a few kilobytes of record memory, half of those with
+ * off-heap slabs. Two in seven split sections for anti-entropy, cleanup and the check of old files, and transfer four records a page, some
+ * of which get lost.
  *
- * <p>Records must then stay below twice the limit, even after recovery. This is not checked with siblings, or when
- * nodes without off-heap memory remove records, since a crash brings those back without a bound. Conditional, watch and
- * move simulations always have ample memory.
+ * <p>Records must then stay below twice the limit, even after recovery. This is not checked with siblings, or when nodes without off-heap
+ * memory remove records, since a crash brings those back without a bound. Conditional, watch and move simulations always have ample memory.
  *
- * <p>Another third use the disk engine, on all nodes or drawn at each start, which converts the directory. While a disk
- * is slow, its table also falls behind, refuses batches and fails reads. RocksDB itself runs in the nemesis and in
- * {@code FullDiskIT}.
+ * <p>Another third use the disk engine, on all nodes or drawn at each start, which converts the directory. While a disk is slow, its table
+ * also falls behind, refuses batches and fails reads. RocksDB itself runs in the nemesis and in {@code FullDiskIT}.
  *
- * <p>In tuned runs, half of the writes have ids, with duplicated attempts, lost responses and attempts up to 16 seconds
- * late ({@code SimRetries}), and forwarding nodes repeat writes. Each attempt of a plain write may apply, but never
- * after a take. No repeat may win over a later write of its client ({@code RepeatCheck}). The clients of conditional
- * writes overlap their calls to exercise this.
+ * <p>In tuned runs, half of the writes have ids, with duplicated attempts, lost responses and attempts up to 16 seconds late
+ * ({@code SimRetries}), and forwarding nodes retry writes. Each attempt of a plain write may apply, but never after a take. No retry may
+ * win over a later write of its client ({@code RetryOrderChecker}). The clients of conditional writes overlap their calls to exercise this.
  *
- * <p>One seed in thirteen has a quota, whose counter is checked against a recount. In the purge simulation such seeds
- * run at the highest level, so that the quota can start early purges.
+ * <p>One seed in thirteen has a quota, whose counter is checked against a recount. In the purge simulation such seeds run at the highest
+ * level, so that the quota can start early purges.
  *
- * <p>One tuned seed in nineteen of {@code SimulationTest} has 8 to 12 nodes in three zones ({@code LargeCluster}), with
- * room for about four hints each. One node or a whole zone dies, freezes or is cut off until the clients have finished.
- * Members do not change in these seeds.
+ * <p>One tuned seed in nineteen of {@code SimulationTest} has 8 to 12 nodes in three zones ({@code LargeCluster}), with room for about four
+ * hints each. One node or a whole zone is down, paused or partitioned until the clients have finished. Members do not change in these
+ * seeds.
  *
  * <p>{@code -Dsim.tuned=false} disables tuning. Only in tuned runs do requests wait for nodes that have just started.
  *
- * @param frontLoops of each node; 0 when the home loop does everything
- * @param memory of each node until the faults end
- * @param diskPercent so many of a hundred starts of a node are with the disk engine; a start with another engine converts
+ * @param busy the thresholds at which a node counts as busy
+ * @param frontLoops the number of front loops per node; 0 when the home loop does everything
+ * @param memory each node's memory limits until the faults are healed
+ * @param diskPercent the percentage of node starts that use the disk engine
+ * @param scans the limits of storage scans, such as the size of a transfer page
  * @param quotaBytes the quota for all keys on each node until the faults end; 0 for none
  * @param scrubs whether nodes run the scrub, as they do for one seed in thirteen
  */
@@ -57,22 +57,22 @@ public record Tuning(
         boolean scrubs) {
     public static final MemorySettings AMPLE_MEMORY = new MemorySettings(1 << 28, 1 << 24, 0);
 
-    /** Only timeouts end the wait for a silent peer. */
+    /** Thresholds under which a node waits for an unresponsive peer until the call times out. */
     private static final BusyThresholds PATIENT = new BusyThresholds(
             BusyThresholds.DEFAULT.writes(),
             BusyThresholds.DEFAULT.reads(),
             BusyThresholds.DEFAULT.sections(),
             Integer.MAX_VALUE,
             BusyThresholds.DEFAULT.maxBacklogBytes());
-    /** An idle node with one loop and ample memory. */
+    /** No tuning: nodes have one loop, the memory engine and ample memory. */
     public static final Tuning NONE = new Tuning(PATIENT, 0, AMPLE_MEMORY, 0, ScanLimits.DEFAULT);
 
     public static final int PAGE_RECORDS = 4;
 
-    /** Values must outweigh their clocks, which may grow in a full memory too. */
+    /** Makes values much larger than their vector clocks, which can keep growing when memory is full. */
     private static final String PADDING = ".".repeat(400);
 
-    /** Each holds about four padded records. */
+    /** A slab of this size holds about four padded records. */
     private static final int SLAB_BYTES = 2_048;
 
     private static final int QUEUE_BYTES = 12_000;
@@ -81,7 +81,7 @@ public record Tuning(
 
     private static final long AMPLE_QUOTA = Long.MAX_VALUE;
 
-    /** Without the scrub. */
+    /** Creates a tuning without scrubbing. */
     public Tuning(
             BusyThresholds busy,
             int frontLoops,
@@ -92,12 +92,12 @@ public record Tuning(
         this(busy, frontLoops, memory, diskPercent, scans, quotaBytes, false);
     }
 
-    /** Without a quota. */
+    /** Creates a tuning without scrubbing or a quota. */
     public Tuning(BusyThresholds busy, int frontLoops, MemorySettings memory, int diskPercent, ScanLimits scans) {
         this(busy, frontLoops, memory, diskPercent, scans, 0);
     }
 
-    /** Half of all clusters are busy, half have front loops, and a third have a small memory. Half of the rest use the disk engine. */
+    /** Derives a tuning from the seed, with the probabilities given in the class comment. */
     public static Tuning draw(long seed) {
         Random random = new Random(~seed * Upgrade.SPREAD);
         BusyThresholds busy = random.nextBoolean()
@@ -119,7 +119,7 @@ public record Tuning(
                     case 1 -> 60;
                     default -> 0;
                 };
-        // No seed that is pinned to a bug has the remainder 11 or 12.
+        // The remainders 11 and 12 were chosen to leave existing regression seeds unchanged.
         long quotaBytes = seed % 13 == 11 ? 500L << random.nextInt(4) : 0;
         Tuning tuning = new Tuning(
                 busy,
@@ -132,7 +132,7 @@ public record Tuning(
         return seed % 7 >= 5 ? tuning.asIfLarge() : tuning;
     }
 
-    /** Transfers take many pages, and anti-entropy, cleanup and the check of old files narrow digests, however few keys there are. */
+    /** Returns a copy that treats a few keys like a large store: transfers take many pages, and comparisons descend the digest tree. */
     public Tuning asIfLarge() {
         return new Tuning(
                 new BusyThresholds(busy.writes(), busy.reads(), 0),
@@ -144,7 +144,7 @@ public record Tuning(
                 scrubs);
     }
 
-    /** A node has room for about four hints, and for as many items that wait for unresponsive peers. */
+    /** Returns a copy in which a node can hold about four hints, and as many items queued for unresponsive peers. */
     public Tuning withSmallBacklog() {
         BusyThresholds small =
                 new BusyThresholds(busy.writes(), busy.reads(), busy.sections(), busy.silenceMillis(), BACKLOG_BYTES);
@@ -155,7 +155,7 @@ public record Tuning(
         return new MemorySettings(heapBytes, QUEUE_BYTES, 0, slabsOffHeap * SLAB_BYTES, SLAB_BYTES);
     }
 
-    /** For a run whose judges need most writes of new keys to succeed. */
+    /** Returns a copy with ample memory and quota, for checkers that need most writes of new keys to succeed. */
     public Tuning withAmpleMemory() {
         return new Tuning(
                 busy, frontLoops, AMPLE_MEMORY, diskPercent, scans, quotaBytes == 0 ? 0 : AMPLE_QUOTA, scrubs);
@@ -169,12 +169,12 @@ public record Tuning(
         return quotaBytes == 0 ? List.of() : List.of(new Quota("", quotaBytes, false));
     }
 
-    /** The engine of a node's next start. Takes nothing from the random source in a cluster without the disk engine. */
+    /** Picks the engine for a node's next start. It draws no random number if the cluster never uses the disk engine. */
     EngineType engine(Random random) {
         return diskPercent > 0 && random.nextInt(100) < diskPercent ? EngineType.DISK : EngineType.MEMORY;
     }
 
-    /** Under {@link #NONE} no request waits for its quorum, as if each were short of time. */
+    /** Returns the node's timers. Under {@link #NONE}, requests do not wait for peers that are starting. */
     NodeTimers timers() {
         NodeTimers usual = NodeTimers.DEFAULT;
         return equals(NONE)
@@ -187,7 +187,7 @@ public record Tuning(
                 : usual;
     }
 
-    /** Under {@link #NONE} clients repeat no writes, and forwarding nodes no plain ones. */
+    /** Whether clients retry writes, and forwarding nodes retry plain ones. */
     public boolean repeatsWrites() {
         return !equals(NONE);
     }
@@ -200,7 +200,7 @@ public record Tuning(
         return !memory.equals(AMPLE_MEMORY);
     }
 
-    /** What clients append to their values. */
+    /** Returns the padding that clients append to their values. */
     public String padding() {
         return hasSmallMemory() ? PADDING : "";
     }

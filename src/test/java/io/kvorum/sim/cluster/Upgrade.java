@@ -7,30 +7,30 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 /**
- * Which build runs on which node of a run, and when it is exchanged. Drawn from a random source of its own: settings, clients and
- * faults of a seed do not depend on it.
+ * The schedule of upgrades and downgrades in a run. It is drawn from a separate random generator, so it does not affect a seed's settings,
+ * workload or faults.
  *
- * @param atFirst by the number of the node, those that may join later included
- * @param exchanges in any order
+ * @param atFirst the initial build of each node, including the spares
+ * @param exchanges the later changes of build, in any order
  */
 public record Upgrade(List<SimBuild> atFirst, List<Exchange> exchanges) {
-    /** Spreads the seeds: the first numbers of neighbours are nearly the same. */
+    /** Scrambles a seed, because {@link Random} starts with nearly the same output for consecutive seeds. */
     public static final long SPREAD = 0x9E3779B97F4A7C15L;
 
-    /** A node is stopped, and goes on as another build. */
+    /** A restart of one node with another build. Its string form is part of the trace hash. */
     public record Exchange(long atMillis, int node, SimBuild build) {}
 
-    /** All nodes stay what they are, and at the first level. */
+    /** Returns a schedule in which all nodes stay at level 1. */
     public static Upgrade none(SimSettings settings) {
         return new Upgrade(Collections.nCopies(settings.nodes() + settings.spare(), SimBuild.HELD), List.of());
     }
 
-    /** All nodes are of today's build from the beginning. */
+    /** Returns a schedule in which all nodes run the current build from the start. */
     public static Upgrade done(SimSettings settings) {
         return new Upgrade(Collections.nCopies(settings.nodes() + settings.spare(), SimBuild.TODAY), List.of());
     }
 
-    /** The first members are of the released build, and get today's one by one in the first seconds. */
+    /** Returns a rolling upgrade of the founders, from the first release to the current build, in the first seconds of the run. */
     public static Upgrade early(SimSettings settings) {
         List<SimBuild> atFirst = IntStream.range(0, settings.nodes() + settings.spare())
                 .mapToObj(node -> node < settings.nodes() ? SimBuild.RELEASED : SimBuild.TODAY)
@@ -42,7 +42,7 @@ public record Upgrade(List<SimBuild> atFirst, List<Exchange> exchanges) {
                         .toList());
     }
 
-    /** Half of all clusters stay at the first level. */
+    /** Derives a schedule from the seed: half stay at level 1, a quarter start upgraded, and a quarter mix builds. */
     public static Upgrade draw(long seed, SimSettings settings, long lengthMillis) {
         Random random = new Random(seed * SPREAD);
         int nodes = settings.nodes() + settings.spare();
@@ -53,7 +53,7 @@ public record Upgrade(List<SimBuild> atFirst, List<Exchange> exchanges) {
         };
     }
 
-    /** To and fro for a while; then, in most runs, one node after the other gets today's. */
+    /** Upgrades and downgrades at random for half of the run. In three runs of four, a rolling upgrade follows. */
     private static Upgrade mixed(Random random, int nodes, long lengthMillis) {
         List<SimBuild> atFirst =
                 IntStream.range(0, nodes).mapToObj(node -> any(random)).toList();

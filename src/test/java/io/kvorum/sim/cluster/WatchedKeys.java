@@ -2,7 +2,7 @@ package io.kvorum.sim.cluster;
 
 import java.util.List;
 
-/** The keys that the workload of watches writes and follows. */
+/** The keys of the watch workload. It has its own checker, so {@link SimCluster} keeps them out of the history. */
 public final class WatchedKeys {
     public static final String LOCK = "a/lock";
     public static final List<String> ALL =

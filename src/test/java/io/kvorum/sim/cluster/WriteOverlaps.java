@@ -8,7 +8,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** When the nodes worked on each write, so that the simulation can tell for itself whether writes competed for a key. */
+/**
+ * Records when each write was in flight. In fault-free runs, an unknown outcome is tolerated only if this record shows that writes really
+ * contended for the key.
+ */
 public final class WriteOverlaps {
     private final SimTime time;
     private final ConflictPolicy policy;
@@ -16,6 +19,7 @@ public final class WriteOverlaps {
 
     private static final class Span {
         private final boolean needsPaxos;
+        /** When the node responded, or the request's deadline until it does. */
         private long endNanos;
 
         Span(WriteRequest request, ConflictPolicy policy) {
@@ -29,14 +33,14 @@ public final class WriteOverlaps {
         this.policy = policy;
     }
 
-    /** Returns what to run when the node has answered. */
+    /** Records the start of a write, and returns the callback that records its end. */
     Runnable begin(WriteRequest request) {
         Span span = new Span(request, policy);
         byKey.computeIfAbsent(request.key(), key -> new ArrayList<>()).add(span);
         return () -> span.endNanos = time.nowNanos();
     }
 
-    /** Whether Paxos writes this key, and at least two of its writes were under way since the given time. */
+    /** Whether the key has had a Paxos write, and at least two of its writes were in flight since the given time. */
     public boolean haveRoundsCompeted(String key, long sinceNanos) {
         List<Span> spans = byKey.getOrDefault(key, List.of());
         return spans.stream().anyMatch(span -> span.needsPaxos)

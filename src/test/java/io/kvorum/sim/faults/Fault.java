@@ -9,59 +9,70 @@ import java.util.Locale;
 import java.util.Random;
 
 /**
- * Something that goes wrong, and when it is mended.
+ * One entry of a fault schedule, which {@link FaultPlayer} injects and later heals. Its string form is part of the trace hash.
  *
- * @param atMillis when it begins
+ * @param atMillis when the fault starts, relative to the start of the workload
  * @param forMillis how long it lasts
- * @param node whom it hits
- * @param other the other end, for links
- * @param amount how much, 0 to 999; each kind reads it in its own way
+ * @param node the zero-based index of the affected node
+ * @param other the receiving node of a link fault, or the member that {@link Kind#LEAVE} removes
+ * @param amount a number from 0 to 999, which each kind interprets as its severity or variant
  */
 public record Fault(Kind kind, long atMillis, long forMillis, int node, int other, int amount) {
-    /** What can go wrong. */
+    /** The kinds of fault. Reordering them changes the schedule of every seed. */
     public enum Kind {
-        /** Messages of a link are lost, up to 30 of 100. */
+        /** A link drops up to 30% of its messages. */
         LOSS,
-        /** Messages of a link arrive twice. */
+        /** A link delivers some calls twice. */
         DUPLICATION,
-        /** Messages of a link overtake each other. */
+        /** A link delays messages by up to 100 ms, which reorders them. */
         REORDERING,
-        /** A link takes up to a second. */
+        /** A link delays messages by up to a second. */
         SLOW_LINK,
-        /** One way of a link is dead. */
+        /** An asymmetric partition: one direction of a link drops everything. */
         CUT_ONE_WAY,
-        /** Nothing goes to or from the node. */
+        /** The node is partitioned from all others. */
         CUT_OFF,
-        /** The node is cut off and back again, many times. */
+        /** The node is repeatedly partitioned and reconnected. */
         FLAPPING,
-        /** Two halves do not hear each other. */
+        /** The cluster is partitioned into two random groups. */
         SPLIT,
+        /** The process is killed. Unsynced writes survive in the page cache. */
         KILL,
+        /** The machine loses power, and with it any part of its unsynced writes. */
         POWER_LOSS,
+        /** A kill interrupts one of the next few disk operations. */
         KILL_IN_DISK_WORK,
+        /** A power loss interrupts one of the next few disk operations. */
         POWER_LOSS_IN_DISK_WORK,
-        /** Killed, and killed again while it recovers. */
+        /** The node crashes four times in quick succession, possibly during recovery. */
         CRASH_LOOP,
         /** All nodes lose power together. */
         POWER_LOSS_OF_ALL,
+        /** The node shuts down gracefully, and starts again. */
         RESTART,
-        /** One node after the other is restarted. */
+        /** The founders restart one after another. */
         ROLLING_RESTART,
-        /** Longer than every timeout. */
+        /** The process is suspended, possibly for longer than its timeouts. */
         PAUSE,
         /** The disk is replaced by an empty one. */
         EMPTY_DISK,
-        /** The node comes back with the files of an earlier moment. */
+        /** The disk is rolled back to an earlier copy. */
         OLD_DISK,
+        /** The node restarts with a flipped bit in its log or snapshot. */
         BIT_FLIP,
+        /** Some or all fsyncs fail. */
         FSYNC_FAILURE,
+        /** The disk has less than 10 kB free. */
         DISK_FULL,
+        /** Disk operations take up to a second longer. */
         SLOW_DISK,
         /** The wall clock is off by some seconds. */
         CLOCK_SKEW,
-        /** The wall clock jumps to and fro. */
+        /** The wall clock jumps back and forth. */
         CLOCK_JUMPS,
+        /** A spare node starts, and joins the cluster. */
         JOIN,
+        /** A member is removed by force, if enough others remain. */
         LEAVE,
         /** The wall clock jumps by hours, and the node may be restarted with it. Only {@link #drawWrongClocks} draws it. */
         CLOCK_HOURS_OFF
@@ -71,15 +82,15 @@ public record Fault(Kind kind, long atMillis, long forMillis, int node, int othe
     private static final int WRONG_CLOCKS = 4;
     private static final int MAX_LOST_DISKS = 2;
 
-    /** Faults for a run of about this length. */
+    /** Draws a random fault schedule for a run of about the given duration. */
     public static List<Fault> draw(Random random, SimSettings settings, long lengthMillis) {
         Kind[] kinds = EnumSet.range(Kind.LOSS, Kind.LEAVE).toArray(Kind[]::new);
         return draw(random, settings, lengthMillis, random.nextInt(MAX + 1), kinds);
     }
 
     /**
-     * One clock after the other is hours off, for a majority of wrong clocks would be right by definition. No other fault cuts a node off,
-     * for one that starts without reaching anybody has only its own clock to go by.
+     * Draws a schedule in which one clock at a time is hours off, because a majority of wrong clocks would define the cluster's time. It
+     * has no partitions, because a node that starts in isolation can only trust its own clock.
      */
     public static List<Fault> drawWrongClocks(Random random, SimSettings settings, long lengthMillis) {
         List<Fault> faults = draw(random, settings, lengthMillis, 3, Kind.DUPLICATION, Kind.REORDERING, Kind.SLOW_DISK);
@@ -94,8 +105,8 @@ public record Fault(Kind kind, long atMillis, long forMillis, int node, int othe
     }
 
     /**
-     * The same with more of what rounds and voter lists have to cope with. No node comes back on old files, for it would break its
-     * promises, and one disk of the cluster always stays.
+     * Draws a schedule with extra faults that stress Paxos and voter lists. It has no rollbacks, which would make an acceptor forget its
+     * promises, and leaves at least one disk intact.
      */
     public static List<Fault> drawForRounds(Random random, SimSettings settings, long lengthMillis) {
         List<Fault> faults = draw(random, settings, lengthMillis);
@@ -119,7 +130,7 @@ public record Fault(Kind kind, long atMillis, long forMillis, int node, int othe
         return faults;
     }
 
-    /** So many faults of these kinds. */
+    /** Draws the given number of faults from the given kinds, sorted by start time. */
     public static List<Fault> draw(Random random, SimSettings settings, long lengthMillis, int count, Kind... kinds) {
         List<Fault> faults = new ArrayList<>();
         for (int i = 0; i < count; i++) {

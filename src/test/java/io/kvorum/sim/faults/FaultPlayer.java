@@ -12,17 +12,26 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Makes faults happen, each at its time, and mends them. */
+/**
+ * Injects {@link Fault}s into a simulated cluster, like a Jepsen nemesis. {@link #play} schedules each fault, which heals after its
+ * duration. When the workload is done, {@link #mendAll} cancels the rest of the schedule and heals what remains.
+ */
 public final class FaultPlayer {
     private static final long SECOND = 1_000_000_000L;
+    /** How often a flapping link or a jumping clock changes. */
     private static final int FLAPS = 12;
     private static final int DOWN_MILLIS = 200;
 
     private final SimCluster cluster;
     private final boolean unnoticedFlips;
+    /** Whether {@link #mendAll} has run, after which scheduled tasks do nothing. */
     private boolean over;
 
-    /** @param unnoticedFlips whether bits also flip where no node can tell that it has lost something */
+    /**
+     * Creates an injector with an empty schedule.
+     *
+     * @param unnoticedFlips whether bit flips may also hit bytes whose corruption recovery cannot detect
+     */
     public FaultPlayer(SimCluster cluster, boolean unnoticedFlips) {
         this.unnoticedFlips = unnoticedFlips;
         this.cluster = cluster;
@@ -34,7 +43,7 @@ public final class FaultPlayer {
         }
     }
 
-    /** Stops nodes at their times, and lets them go on as other builds. */
+    /** Schedules the restarts that change the nodes' builds. */
     public void exchange(List<Upgrade.Exchange> exchanges) {
         for (Upgrade.Exchange exchange : exchanges) {
             after(exchange.atMillis(), () -> {
@@ -47,7 +56,7 @@ public final class FaultPlayer {
         }
     }
 
-    /** Lets something happen, unless all faults are over by then. */
+    /** Schedules a task, which is skipped if {@link #mendAll} runs first. */
     void after(long millis, Runnable body) {
         cluster.time().after(millis * 1_000_000, () -> {
             if (!over) {
@@ -56,7 +65,7 @@ public final class FaultPlayer {
         });
     }
 
-    /** Makes the fault happen now, whatever time it names. */
+    /** Injects the fault now, ignoring its start time. */
     public void begin(Fault fault) {
         cluster.coverage().count("fault " + fault.kind());
         cluster.trace(fault.toString(), SimSettings.id(fault.node()));
@@ -116,7 +125,7 @@ public final class FaultPlayer {
                 after(fault.forMillis(), () -> disk.failSyncsOf(name -> false));
             }
             case DISK_FULL -> {
-                // Sometimes so suddenly that a batch on its way meets it.
+                // One time in three, leave so little space that a batch in flight runs out of it.
                 long left = fault.amount() % 3 == 0 ? fault.amount() / 10 : fault.amount() * 10L;
                 node.disk().limitTo(node.disk().used() + left);
                 after(fault.forMillis(), () -> node.disk().limitTo(Long.MAX_VALUE));
@@ -158,7 +167,7 @@ public final class FaultPlayer {
         after(fault.forMillis(), () -> node.clock().skew(0));
     }
 
-    /** One clock alone is never off by more than nodes put up with, two may differ by more. */
+    /** Maps an amount to an offset within 90% of the skew limit. One clock thus stays within the limit, but two can differ by more. */
     private static long skew(int amount) {
         return (amount - 500) * SimSettings.MAX_SKEW_MILLIS * 9 / 5_000;
     }
@@ -179,6 +188,7 @@ public final class FaultPlayer {
         }
     }
 
+    /** Creates or heals a partition between two groups. Bit i of the mask selects the group of node i. */
     private void split(int sides, boolean cut) {
         List<SimNode> nodes = cluster.nodes();
         for (int i = 0; i < nodes.size(); i++) {
@@ -232,8 +242,8 @@ public final class FaultPlayer {
     }
 
     /**
-     * The files are those of a running node, as they are or as an operator should restore them, or those of a clean
-     * shutdown with its mark.
+     * Copies the node's files, and restores them after the fault's duration. The copy is taken either after a clean shutdown or while the
+     * node runs. Half of the live copies omit {@code lives.json}, as the runbook requires.
      */
     private void oldDisk(Fault fault, SimNode node) {
         if (!node.isRunning()) {
@@ -265,17 +275,17 @@ public final class FaultPlayer {
         }
         Topology topology = asked.process().topology();
         int fewest = Math.max(3, cluster.settings().spec().n());
-        // Who lets a node go looks what the others say first: two who do not can leave too few between them.
+        // Consult all members, as a careful operator would. Otherwise two concurrent removals could leave too few.
         if (cluster.membersForAll() > fewest && topology.isMember(leaving)) {
             cluster.askedToGo(leaving);
             asked.process().request(new Leave(leaving, true), 10_000).onSuccess(told -> cluster.letGo(leaving));
         }
     }
 
-    /** Mends everything that is still broken, and starts whoever is down. */
+    /** Stops injecting faults, heals all active ones, and restarts the nodes that are down. */
     public void mendAll() {
         over = true;
-        // A node gets more memory, or a larger quota, when it starts.
+        // Raising a node's memory limit or quota takes a restart.
         boolean needsMemory = !cluster.tuning().equals(cluster.tuning().withAmpleMemory());
         cluster.tune(cluster.tuning().withAmpleMemory());
         cluster.network().healAll();
@@ -301,6 +311,6 @@ public final class FaultPlayer {
         }
     }
 
-    /** How long a healed cluster may take before every node is up, and holds its ranges. */
+    /** The liveness bound: this long after healing, every node must be up and hold its ranges. */
     public static final long RECOVERS_WITHIN = 120 * SECOND;
 }

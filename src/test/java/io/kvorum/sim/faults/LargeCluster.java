@@ -13,15 +13,15 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A cluster of 8 to 12 nodes in three zones. Beside the usual faults, one node or a whole zone dies, freezes or is cut
- * off, and stays so until the clients have finished.
+ * The settings and fault schedule for a cluster of 8 to 12 nodes in three zones. In addition to the usual faults, one node or a whole zone
+ * is down, paused or partitioned until the workload ends.
  */
 public record LargeCluster(SimSettings settings, List<Fault> faults) {
     private static final int ZONES = 3;
     private static final long LASTING_MILLIS = TimeUnit.DAYS.toMillis(1);
     private static final List<Kind> OUTAGES = List.of(Kind.KILL, Kind.POWER_LOSS, Kind.PAUSE, Kind.CUT_OFF);
 
-    /** Large clusters cost more, so they are rare. No seed that is pinned to a bug has one. */
+    /** Whether the seed gets a large cluster. Few seeds do, because large clusters are slow to simulate. */
     public static boolean isDrawn(long seed, Tuning tuning) {
         return !tuning.equals(Tuning.NONE) && seed % 19 == 10;
     }
@@ -30,7 +30,7 @@ public record LargeCluster(SimSettings settings, List<Fault> faults) {
         Random random = new Random(seed * Upgrade.SPREAD + 11);
         SimSettings settings = drawn.large(8 + random.nextInt(5));
         List<Fault> faults = new ArrayList<>(Fault.draw(random, settings, settings.lengthMillis()));
-        // With zones, members leave by a move, which only the judges of the move simulation follow.
+        // With zones, members leave through a move, which only the move simulation's checkers track.
         faults.removeIf(fault -> fault.kind() == Kind.LEAVE);
         Kind outage = OUTAGES.get(random.nextInt(OUTAGES.size()));
         long atMillis = random.nextLong(settings.lengthMillis() / 2);
@@ -41,7 +41,7 @@ public record LargeCluster(SimSettings settings, List<Fault> faults) {
         return new LargeCluster(settings, faults);
     }
 
-    /** To be called before the nodes start. */
+    /** Assigns the nodes to zones round-robin. Call it before they start. */
     public void nameZones(SimCluster cluster) {
         for (int node = 0; node < settings.nodes(); node++) {
             JsonObject config = settings.config(node);

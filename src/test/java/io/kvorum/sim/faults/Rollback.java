@@ -15,10 +15,13 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 /**
- * Disks that are copied while their nodes run, each at its own moment, and put back together after tombstones have been purged.
+ * A fault plan that tries to resurrect deleted values. It copies the disks of running nodes, each at a different time, and restores them
+ * together after tombstones have been purged.
  *
- * @param faults the changes of members and machines that belong to the story
- * @param fullNode the number of a node with too little memory for its keys; -1 for none
+ * @param extent which disks are rolled back
+ * @param copies one entry for each of those disks
+ * @param faults the joins, leaves and disk replacements that precede the rollback
+ * @param fullNode the index of a node with too little memory for its keys; -1 for none
  * @param keepsIncarnations false if the operator removes {@code lives.json} from the copies
  */
 public record Rollback(
@@ -28,12 +31,12 @@ public record Rollback(
         List<Fault> faults,
         int fullNode,
         boolean keepsIncarnations) {
-    /** Long enough for a value to be written, copied, deleted and purged. */
+    /** Makes the run long enough for a value to be written, copied, deleted and purged. */
     private static final int CALLS_PER_CLIENT = 120;
 
     private static final long PUT_BACK_MILLIS = 105_000;
 
-    /** These keys are written once, and fill the small node. Every second one is deleted after the first copy. */
+    /** The number of keys that are written once, to fill the small node. Every second one is deleted later. */
     private static final int KEYS = 16;
 
     private static final long DELETE_MILLIS = 15_000;
@@ -41,19 +44,19 @@ public record Rollback(
     private static final int SPARE_NODES = 3;
     private static final MemorySettings SMALL_MEMORY = new MemorySettings(4_000, 12_000, 0, 0, 2_048);
 
-    /** Whose disks go back. */
+    /** Which disks are rolled back. */
     public enum Extent {
         ONE,
-        /** The cluster grows after the copy, and the other founders leave or lose their disks one after the other. */
+        /** One disk, after each of the other founders has been replaced or has lost its disk. */
         ONE_AFTER_REPLACEMENTS,
         SEVERAL,
         ALL
     }
 
-    /** When one node's files are copied, and how long it stays down when they are put back. */
+    /** When one node's files are copied, and how long it stays down when they are restored. */
     public record Copy(int node, long atMillis, long downMillis) {}
 
-    /** Every third seed has a rollback, so the extent goes by the third of the seed. */
+    /** Derives a plan from the seed. Only multiples of three have a rollback, so {@code seed / 3} selects the extent. */
     public static Rollback draw(long seed, SimSettings drawn) {
         Random random = new Random(seed * Upgrade.SPREAD + 7);
         Extent extent = Extent.values()[(int) (seed / 3 % Extent.values().length)];
@@ -89,7 +92,7 @@ public record Rollback(
         return 300L + (random.nextBoolean() ? 0 : random.nextInt(12_000));
     }
 
-    /** Late, so that the new machines have seen few purges of their own or none. */
+    /** Replaces these founders shortly before the rollback, so that the new machines have seen few purges or none. */
     private static void replace(List<Integer> founders, List<Fault> faults, Random random) {
         long atMillis = PUT_BACK_MILLIS - 8_000L * founders.size();
         int joined = 0;
@@ -105,14 +108,14 @@ public record Rollback(
         }
     }
 
-    /** To be called before the nodes start. */
+    /** Limits the memory of the full node. Call it before the nodes start. */
     public void prepare(SimCluster cluster) {
         if (fullNode >= 0) {
             cluster.nodes().get(fullNode).limitMemory(SMALL_MEMORY);
         }
     }
 
-    /** Takes the copies at their moments, and puts them back. A machine that had no files at its moment keeps what it has. */
+    /** Schedules the writes, copies and restores. A node that had not joined when its copy was due is left alone. */
     public void play(SimCluster cluster, FaultPlayer player, Random random) {
         SimClient client = new SimClient(cluster, "archivist", random);
         for (int i = 0; i < KEYS; i++) {
@@ -139,6 +142,7 @@ public record Rollback(
         }
     }
 
+    /** Writes through a random running node, or deletes if the value is null. */
     static void write(SimCluster cluster, SimClient client, String key, String valueOrNull, Random random) {
         List<SimNode> running = cluster.running();
         if (!running.isEmpty()) {
@@ -146,7 +150,7 @@ public record Rollback(
         }
     }
 
-    /** With {@code lives.json}, or beside other old disks, a node may not notice that it lacks the last few writes. */
+    /** Restores a copy. If it has {@code lives.json}, or other disks roll back too, the loss of the last writes may be undetectable. */
     private void putBack(SimCluster cluster, SimNode node, Map<String, byte[]> files) {
         cluster.coverage().count("rollback of " + extent);
         node.restore(files, keepsIncarnations || copies.size() > 1);

@@ -9,11 +9,13 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Checks that the cluster id survives restarts, membership changes and the loss of most disks. */
 @Tag("long")
 class ClusterIdSchedulesTest {
     private final MemberScript script = MemberScript.of(3);
     private final String original = agreedBy(1, 2, 3);
 
+    /** Lets gossip settle, asserts that these nodes have the same cluster id, and returns it. */
     private String agreedBy(int... nodes) {
         script.pass(5_000);
         List<String> ids = Arrays.stream(nodes)

@@ -10,13 +10,14 @@ import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Node1 holds a key. Node2 and node3 are empty and a read quorum, and must never answer that the key does not exist. */
+/** Node1 holds a key, while node2 and node3 are empty. Although those two form a read quorum, they must never report the key as absent. */
 @Tag("medium")
 class EmptyMajoritySchedulesTest {
     private static final JsonObject ALL_FOUNDERS = JsonObject.of("cluster", JsonObject.of("founders", "all"));
 
     private final MemberScript script = MemberScript.beforeFirstStart();
 
+    /** Returns whether node2 and node3 both return the value. A read may fail, but fails the test if it finds no value. */
     private boolean bothFindTheKey() {
         boolean found = true;
         for (int at = 2; at <= 3; at++) {
@@ -44,7 +45,7 @@ class EmptyMajoritySchedulesTest {
         assertThat(bothFindTheKey()).isFalse();
     }
 
-    /** Node1 names no peers. Until it has written its member list, it is as new as the two that name it. */
+    /** Node1 has no configured peers. Until it has saved its topology, it looks as new as the two nodes that list it as a peer. */
     @Test
     void a_peer_that_is_about_to_start_alone_is_not_counted_as_a_founder() {
         script.configure(2, ALL_FOUNDERS);

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two of three new nodes found a cluster, and the third one comes later. */
+/** Two of three new nodes bootstrap a cluster, and the third starts later. */
 @Tag("medium")
 class FoundingTest {
     private static final RequestOptions ENDING = RequestOptions.NONE.with(RequestFields.TTL, Expiry.after(3_600_000));
@@ -36,7 +36,7 @@ class FoundingTest {
                 .toList();
     }
 
-    /** A node that comes late enough finds a member list, and so is no founder itself. */
+    /** If node2 starts late enough, it finds an existing topology and is not a founder. */
     @ParameterizedTest
     @ValueSource(longs = {0, 3_000, 20_000})
     void they_start_at_their_level_and_only_conditions_wait_for_the_third(long millisApart) {
@@ -82,7 +82,7 @@ class FoundingTest {
                 .contains("node2");
     }
 
-    /** The two have lost their disks, and cannot know that there was a cluster. */
+    /** Node1 and node2 have lost their disks, and cannot know that a cluster existed. */
     @Test
     void an_older_member_that_was_down_meanwhile_counts_as_down_until_it_is_upgraded() {
         script.node(3).exchange(SimBuild.RELEASED);
@@ -91,8 +91,7 @@ class FoundingTest {
         script.kill(1, 2, 3);
         script.node(1).wipe();
         script.node(2).wipe();
-        // Node3 starts between the founding and the rise of the level, after which the simulation would upgrade it
-        // first.
+        // Node3 must start after the bootstrap but before the level rises, or SimNode would upgrade it first.
         List<SimNode> founders = List.of(script.node(1), script.node(2));
         founders.forEach(node -> node.slowDisk(500_000_000));
         founders.forEach(SimNode::start);

@@ -9,11 +9,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The node that held the level back is removed. The level rises, and the members refuse its calls before they have its keys. */
+/**
+ * Removes the node that kept the cluster at a low level. The level rises, and the members start refusing its calls before they have
+ * received its keys. The keys must still arrive.
+ */
 @Tag("medium")
 class LevelSchedulesTest {
     private final MemberScript script = MemberScript.beforeFirstStart(4, new QuorumSpec(3, 1, 3));
-    /** Node 1 takes it over from node 4. */
+    /** A key that node1 takes over from node4. */
     private final String key = script.keyOf(4, 2, 3, 4);
 
     @ParameterizedTest

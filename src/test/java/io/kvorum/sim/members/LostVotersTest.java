@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nodes name {@code cluster confirm} and its price whenever nothing else helps, and never otherwise. */
+/** Checks that nodes recommend {@code cluster confirm}, and state its risks, exactly when the cluster cannot recover without it. */
 @Tag("medium")
 class LostVotersTest {
     private static final String KEY = MemberScript.KEY;
@@ -127,7 +127,7 @@ class LostVotersTest {
         return script.node(at).process().coordinator().paxos().voters();
     }
 
-    /** Lets six seconds pass, and returns all that the nodes have shown meanwhile. */
+    /** Polls the nodes' voting status for six seconds, and returns all the messages seen. */
     private Set<String> assertNoneAdvisesConfirmation(int... nodes) {
         Set<String> shown = new HashSet<>();
         for (int millis = 0; millis < 6_000; millis += 5) {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Conditional writes while members come, go, lose their disks and are cut off, move by move. */
+/** Scripted tests of conditional writes while members join, leave, lose their disks or are partitioned. */
 @Tag("long")
 class MemberSchedulesTest {
     private static final String KEY = MemberScript.KEY;
@@ -51,7 +51,7 @@ class MemberSchedulesTest {
         }
     }
 
-    /** One voter list has the new node in place of the old one. */
+    /** Replaces a member within a single voter list election, while dropping the calls that match the pattern. */
     private void exchange(int old, int fresh, String dropped) {
         script.drop(".* elect|" + dropped);
         script.join(1, fresh);
@@ -60,6 +60,7 @@ class MemberSchedulesTest {
         script.drop(dropped);
     }
 
+    /** Builds the record that a Paxos round with this ballot would propose. */
     private static Record written(String key, String value, HybridTimestamp round) {
         Dot dot = new Dot(key + "@" + value, 1);
         Versioned plain =
@@ -85,12 +86,12 @@ class MemberSchedulesTest {
     @Test
     void node_that_left_keeps_a_reserved_key_until_the_new_replica_has_its_key_ranges() {
         script = MemberScript.of(4);
-        // A node that leaves without having seen the epoch before does not count as a source.
+        // A node that leaves before it has seen the previous epoch does not count as a source.
         script.pass(2_000);
         String key = script.keyOf(4, 1, 2, 3);
         script.drop(".>3 replicate");
         assertThat(script.put(1, key, "plain")).isEqualTo("written");
-        // A round gets the promises of 1 and 3, and writes at 1 alone. So 2 holds the plain write without a promise.
+        // Nodes 1 and 3 promise, and only node 1 accepts. Node 2 thus holds the plain write without a promise.
         script.pass(100);
         HybridTimestamp round = script.now();
         assertThat(script.takes(1, new Prepare(script.list(1), key, round))).isTrue();
@@ -325,7 +326,7 @@ class MemberSchedulesTest {
             script.kill(3, 4);
             assertThat(script.confirm(1)).isEqualTo("confirmed");
             script.until("the reserved keys", () -> script.lists(1).isSettled());
-            // The range transfer asks the departed for so long, and keeps the read gate closed meanwhile.
+            // The range transfer retries the departed nodes for this long, and reads are refused meanwhile.
             script.pass(240_000);
             assertValueStandsAmong(1, 2);
         } else {

@@ -1,5 +1,6 @@
 package io.kvorum.sim.members;
 
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.BusMessage;
@@ -42,7 +43,14 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** A simulated cluster whose members a test changes move by move. Nodes go by their numbers: 1 is node1. */
+/**
+ * Drives a simulated cluster step by step, for tests of membership and Paxos voter lists. A test starts and crashes nodes, drops selected
+ * calls, and sends requests, which advance virtual time until they complete.
+ *
+ * <p>Nodes are identified by number, so 1 is node1, and the parameter {@code at} is the node that receives a request. Client operations
+ * return text to assert on: a word such as "written", or the failure as {@code code: message}. Run with {@code -Dscript.log=true} to print
+ * the event log.
+ */
 public final class MemberScript {
     public static final String KEY = "lock";
 
@@ -91,35 +99,35 @@ public final class MemberScript {
         });
     }
 
-    /** Three new nodes of today's build that name each other. None has been started. */
+    /** Creates three founders with the current build, without starting them. */
     static MemberScript beforeFirstStart() {
         return beforeFirstStart(3, QuorumSpec.majoritiesOf(3));
     }
 
-    /** The same with another number of nodes, and other quorums. */
+    /** Creates the given number of founders with the given quorums, without starting them. */
     static MemberScript beforeFirstStart(int founders, QuorumSpec spec) {
         return new MemberScript(founders, spec, Collections.nCopies(NODES, SimBuild.TODAY));
     }
 
-    /** Nodes with three replicas a key, at rest under their first voter list. */
+    /** Starts a cluster with N=3, and waits until all founders can vote. */
     public static MemberScript of(int founders) {
         MemberScript script = new MemberScript(founders, 3, SimBuild.TODAY);
         script.awaitVoters(IntStream.rangeClosed(1, founders).toArray());
         return script;
     }
 
-    /** To be called before the first start. */
+    /** Sets the tuning. Call it before the first start. */
     MemberScript tuned(Tuning tuning) {
         cluster.tune(tuning);
         return this;
     }
 
-    /** The usual configuration of a node. */
+    /** Returns a node's default configuration. */
     JsonObject settings(int number) {
         return cluster.settings().config(number - 1);
     }
 
-    /** From its next start on, the node has these settings in place of the usual ones. */
+    /** Overrides parts of a node's default configuration, with effect from its next start. */
     void configure(int number, JsonObject changes) {
         node(number).configure(KvorumConfig.defaults().with(settings(number).mergeIn(changes, true)));
     }
@@ -132,6 +140,7 @@ public final class MemberScript {
         return Arrays.stream(numbers).mapToObj(number -> node(number).id()).toList();
     }
 
+    /** Starts the nodes, and waits until their coordinators are running. */
     public void start(int... numbers) {
         Arrays.stream(numbers).forEach(number -> node(number).start());
         until("the start", () -> Arrays.stream(numbers)
@@ -139,16 +148,20 @@ public final class MemberScript {
                         number -> node(number).isUp() && node(number).process().coordinator() != null));
     }
 
+    /** Cuts the power of the nodes. */
     public void kill(int... numbers) {
         Arrays.stream(numbers).forEach(number -> node(number).losePower());
     }
 
-    /** From now on only the calls get lost that match, each of which reads like {@code 4>1 reserved}. */
+    /**
+     * Drops the calls that match a regular expression, which replaces the previous one. A call from node4 to {@code /internal/reserved} on
+     * node1 is matched as {@code 4>1 reserved}. The empty pattern heals the network.
+     */
     void drop(String pattern) {
         dropped = Pattern.compile(pattern);
     }
 
-    /** The paths of all calls so far. */
+    /** Returns the paths of all calls so far, including dropped ones. Tests may clear the list. */
     List<String> calls() {
         return calls;
     }
@@ -166,7 +179,7 @@ public final class MemberScript {
         return text(ask(at, new CoordinatorMessages.Confirm()).map("confirmed"));
     }
 
-    /** Yields "created", or the failure's code and detail. */
+    /** Writes the key if it is absent. Returns "created", or the failure. */
     public String create(int at, String key, String value) {
         RequestOptions ifAbsent = RequestOptions.NONE.with(RequestFields.IF_NONE_MATCH, ETags.ANY);
         return text(write(at, key, value, ifAbsent).map("created"));
@@ -194,7 +207,7 @@ public final class MemberScript {
                 new CoordinatorMessages.Write(WriteRequest.put(key, Value.text(value), options, deadline())));
     }
 
-    /** A linearizable read: yields the value, "absent", or the failure's code and detail. */
+    /** Does a linearizable read. Returns the value, "absent", or the failure. */
     public String read(int at, String key) {
         return read(at, key, RequestOptions.NONE.with(RequestFields.R, QuorumLevel.LINEARIZABLE));
     }
@@ -213,7 +226,7 @@ public final class MemberScript {
                 : answer.result();
     }
 
-    /** Brings one step of a round to one replica; yields whether it says yes. */
+    /** Delivers one Paxos message directly to an acceptor, and returns whether it was granted. */
     boolean takes(int at, PaxosMessage step) {
         Vote vote = must(at, new CoordinatorMessages.CastVotes(List.of(step))).get(0);
         return vote instanceof Vote.Granted;
@@ -223,12 +236,12 @@ public final class MemberScript {
         return takes(at, new PaxosMessage.Read(list(at), KEY));
     }
 
-    /** The id of the node's voter list. */
+    /** Returns the id of the node's latest voter list. */
     String list(int at) {
         return lists(at).id(lists(at).last());
     }
 
-    /** As they are on the node's disk. */
+    /** Reads the voter lists from the node's disk. */
     VoterLists lists(int at) {
         byte[] file = node(at).disk().files().get("voters.json");
         try {
@@ -242,14 +255,14 @@ public final class MemberScript {
         return node(at).process().coordinator().paxos().voters().status();
     }
 
-    /** Until these nodes go by a list that names just them. */
+    /** Waits until the current voter list on each of these nodes consists of exactly these nodes. */
     void awaitList(int... numbers) {
         until("a list of " + ids(numbers), () -> Arrays.stream(numbers)
                 .mapToObj(this::lists)
                 .allMatch(lists -> !lists.isEmpty() && lists.inForce().ids().equals(ids(numbers))));
     }
 
-    /** Until these nodes are the voters, and hold all their keys. */
+    /** Waits until these nodes are the voters, hold all their keys, and can reach all members. */
     public void awaitVoters(int... numbers) {
         awaitList(numbers);
         until("the votes of " + ids(numbers), () -> Arrays.stream(numbers)
@@ -263,7 +276,7 @@ public final class MemberScript {
         }
     }
 
-    /** A key that these nodes hold among the first so many. */
+    /** Finds a key whose replicas include the given nodes, in a ring of the first {@code members} nodes. */
     String keyOf(int members, int... replicas) {
         Ring ring = Rings.of(1, ids(IntStream.rangeClosed(1, members).toArray()), VNODES);
         return IntStream.range(0, 10_000)
@@ -285,9 +298,7 @@ public final class MemberScript {
     }
 
     <A> A must(int at, BusMessage<A> question) {
-        Future<A> answer = ask(at, question);
-        assertThat(answer.cause()).isNull();
-        return answer.result();
+        return assertSucceeded(ask(at, question));
     }
 
     private <A> Future<A> ask(int at, BusMessage<A> question) {
@@ -296,11 +307,13 @@ public final class MemberScript {
         return answer;
     }
 
+    /** Advances virtual time, and throws if an invariant has been violated. */
     public void pass(long millis) {
         cluster.time().run(millis * MILLI);
         cluster.history().verify();
     }
 
+    /** Advances virtual time until the condition holds, and fails after a minute. */
     public void until(String what, BooleanSupplier condition) {
         for (long waited = 0; !condition.getAsBoolean(); waited += 50) {
             assertThat(waited).as("milliseconds until %s", what).isLessThan(PATIENCE_MILLIS);

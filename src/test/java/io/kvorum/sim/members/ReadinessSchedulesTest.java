@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Requests in the very millisecond in which a node says that it is ready. */
+/** Checks that a node serves requests from the millisecond in which it reports ready, and fails them quickly if it has no quorum. */
 @Tag("medium")
 class ReadinessSchedulesTest {
     private static final Tuning FRONT_LOOPS = LongStream.range(0, 100)

@@ -27,8 +27,9 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * The application of one {@link Site}, which judges what it reads. It writes each key once, with siblings if the cluster
- * keeps them, and may delete it later. Both sites use the same keys, and put their name into each value.
+ * The workload and checker of one {@link Site}. It writes each key once, with two siblings if the cluster keeps them, and may delete it
+ * later. Every read is checked for lost writes, resurrected values and values from the other cluster. Both sites use the same keys, so each
+ * value starts with the name of its site.
  */
 final class Application {
     private static final long MILLI = 1_000_000;
@@ -44,13 +45,16 @@ final class Application {
     private int acknowledged;
     private int reads;
     private int answered;
+    /** The highest acknowledged value of the counter. Every later increment must return more. */
     private long counted;
 
-    /** What must be true of a key. */
+    /** The expected state of a key. */
     private static final class Key {
         private final String name;
         private final Set<String> acknowledged = new TreeSet<>();
+        /** Whether a delete was sent, so that reads may miss the values. */
         private boolean mayBeDeleted;
+        /** Whether a delete was acknowledged, so that reads must find nothing. */
         private boolean isDeleted;
 
         /** Whether every write of the key has been acknowledged, so that none can arrive after a delete. */
@@ -71,7 +75,7 @@ final class Application {
         return new History.Counts(writes, acknowledged, reads, answered);
     }
 
-    /** Reads and writes from now on, whatever the operator does. */
+    /** Reads and writes at random intervals for the rest of the run. */
     void workInBackground() {
         cluster.time().after(random.nextInt(MAX_PAUSE_MILLIS) * MILLI, () -> {
             if (random.nextInt(8) == 0) {
@@ -124,7 +128,7 @@ final class Application {
         return chosen.stream().map(key -> key.name).toList();
     }
 
-    /** Adds to a counter, unless the cluster keeps siblings. */
+    /** Increments a counter, unless the cluster keeps siblings. */
     void count() {
         insist(this::add);
     }
@@ -145,13 +149,13 @@ final class Application {
                 });
     }
 
-    /** Reads every key and adds to the counter, without waiting. The calls may fail, but no answer may be wrong. */
+    /** Reads every key and increments the counter, without waiting. The requests may fail, but must not return wrong results. */
     void probe() {
         keys.forEach(key -> read(key, RequestOptions.NONE));
         add();
     }
 
-    /** Judges every key by a read of all its replicas, and requires that new keys can be written. */
+    /** Checks every key by reading all its replicas, and requires that a new key can be written. */
     void verify() {
         RequestOptions ofAll = RequestOptions.NONE.with(RequestFields.R, QuorumLevel.ALL);
         List.copyOf(keys).forEach(key -> insist(() -> read(key, ofAll)));
@@ -180,7 +184,7 @@ final class Application {
                 });
     }
 
-    /** Calls any node that the first machine takes for a member, or any that runs while that machine is down. */
+    /** Sends a request to a random member in node1's topology, or to any node that is up while node1 is down. */
     private <A> Future<A> ask(BusMessage<A> message) {
         SimNode first = cluster.nodes().get(0);
         Topology list = first.isUp() ? first.process().topology() : null;
@@ -196,7 +200,7 @@ final class Application {
         return cluster.time().nowNanos() + SimSettings.TIMEOUT_MILLIS * MILLI;
     }
 
-    /** Repeats a call for a few seconds, as a client does. */
+    /** Retries a request until it succeeds. Running out of attempts is a liveness violation. */
     private void insist(Supplier<Future<?>> call) {
         for (int attempt = 1; ; attempt++) {
             Future<?> answer = call.get();

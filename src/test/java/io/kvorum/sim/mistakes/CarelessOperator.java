@@ -11,8 +11,8 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 /**
- * Runs two clusters with equal names and node ids under load, and makes a few ordinary mistakes with them. Each mistake
- * is noticed and undone before the next. Neither application may lose a write, or see a deleted or a foreign key.
+ * Simulates operator errors. It runs two clusters with the same name and node ids under load, and makes a few random, common mistakes,
+ * undoing each before the next. Neither {@link Application} may lose a write, or read a deleted value or one from the other cluster.
  */
 public final class CarelessOperator {
     private static final int FOUNDERS = 3;
@@ -25,7 +25,7 @@ public final class CarelessOperator {
     private int nextUnusedNumber = Site.MACHINES + 1;
 
     public CarelessOperator(long seed, Tuning tuning, Consumer<String> log) {
-        // Neighbouring seeds begin with similar numbers.
+        // Scramble the seed, because consecutive seeds start with similar random numbers.
         random = new Random(new Random(seed).nextLong());
         production = Site.create(
                 FOUNDERS, FOUNDERS, oneOf(List.of(ConflictPolicy.values())), seed, tuning.withAmpleMemory(), log);
@@ -35,7 +35,7 @@ public final class CarelessOperator {
         return production.cluster;
     }
 
-    /** Makes the mistakes, and counts the calls of the first cluster's application. */
+    /** Runs the simulation, and returns the operation counts of the first cluster. */
     public History.Counts run() {
         List<Site> sites = List.of(production.found(), production.neighbour().found());
         sites.forEach(site -> site.application.workInBackground());
@@ -98,7 +98,7 @@ public final class CarelessOperator {
         site.boot(number);
     }
 
-    /** A node of the other cluster gets the address of a member that is down. */
+    /** Gives a node of the other cluster the address of a member that is down. */
     private void reuseAddress(Site site) {
         note("address reused");
         int number = anyFounder();
@@ -111,7 +111,7 @@ public final class CarelessOperator {
         site.boot(number);
     }
 
-    /** Starts a newcomer, a member or a member's replacement without the setting. A newcomer may first get it wrong. */
+    /** Starts a new, existing or wiped node without the {@code conflicts} setting. A new node may first try the wrong value. */
     private void forgetConflicts(Site site) {
         note("conflicts forgotten");
         int number = 1 + random.nextInt(Site.MACHINES);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A cluster keeps siblings, and its operator forgets to say so. */
+/** Starts nodes with a missing or wrong {@code conflicts} setting in a cluster that keeps siblings. */
 @Tag("medium")
 class ConflictsSchedulesTest {
     private final Site site = Site.running(3, 3, ConflictPolicy.SIBLINGS);

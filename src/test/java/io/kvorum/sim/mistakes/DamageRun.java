@@ -17,9 +17,9 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 /**
- * Damages one node's directory a few times, or swaps it for another cluster's. Usually a second node has missed the last
- * writes and a third is down, so that quorums depend on the damaged one. No answer may be wrong, and the cluster must
- * recover with no more help than {@code --salvage} or the right disk.
+ * Simulates damage to data directories. Each round corrupts a file of one node (the victim), or swaps its directory for another cluster's.
+ * Usually a second node (the laggard) has missed the latest writes and the third (the witness) is down, so that quorums depend on the
+ * victim. No response may be wrong, and recovery must need no more than {@code --salvage} or the right disk.
  */
 public final class DamageRun {
     /** For this long after a write, a node may not notice that its log has lost it. */
@@ -31,7 +31,7 @@ public final class DamageRun {
     private final Site site;
 
     public DamageRun(long seed, Tuning tuning, Consumer<String> log) {
-        // Neighbouring seeds begin with similar numbers.
+        // Scramble the seed, because consecutive seeds start with similar random numbers.
         random = new Random(new Random(seed).nextLong());
         site = Site.create(3, 3, oneOf(List.of(ConflictPolicy.values())), seed, tuning.withAmpleMemory(), log);
     }
@@ -40,7 +40,7 @@ public final class DamageRun {
         return site.cluster;
     }
 
-    /** Runs all rounds, and counts the application's calls. */
+    /** Runs all rounds, and returns the operation counts. */
     public History.Counts run() {
         if (random.nextBoolean()) {
             runOtherCluster();
@@ -104,7 +104,7 @@ public final class DamageRun {
         site.kill(number);
     }
 
-    /** The node has few settings, so that it must rely on its files. */
+    /** Damages a random file, and restarts the node with some settings omitted, so that it must rely on its files. */
     private void damageFile(int victim) {
         String file = random.nextInt(4) == 0
                 ? site.lastSegment(victim)

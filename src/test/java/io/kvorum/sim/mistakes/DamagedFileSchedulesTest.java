@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One file of node1 is damaged while the node is down. */
+/** Damages individual files of a node while it is down, and checks its recovery. */
 @Tag("medium")
 class DamagedFileSchedulesTest {
     private final Random random = new Random(1);

@@ -4,18 +4,21 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Random;
 
-/** What a disk or a person can do to one file. */
+/** The ways in which a failing disk or an operator can damage a file. */
 enum FileDamage {
+    /** The file is truncated at a random offset. */
     CUT,
+    /** The file is truncated to zero bytes. */
     EMPTIED,
+    /** A random bit is flipped. */
     FLIPPED,
-    /** In a log, this looks like a torn write. */
+    /** A bit near the end is flipped. In a log, this looks like a torn write. */
     FLIPPED_AT_THE_END,
     DELETED;
 
     private static final int END_BYTES = 200;
 
-    /** Returns the damaged content, or null for no file. The log's padding is never the only part that is hit. */
+    /** Returns the damaged content, or null if the file is deleted. The damage always hits data, not just a log's trailing padding. */
     byte[] apply(byte[] content, Random random) {
         int used = Math.max(
                 1,

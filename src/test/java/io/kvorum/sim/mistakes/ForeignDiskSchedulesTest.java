@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node starts on the directory of its namesake in another cluster. */
+/** Starts a node on the data directory of another cluster's node with the same id. The two clusters' data must never mix. */
 @Tag("medium")
 class ForeignDiskSchedulesTest {
     private final Site site = Site.create(3, 3, ConflictPolicy.LWW, 1, Tuning.NONE, null);

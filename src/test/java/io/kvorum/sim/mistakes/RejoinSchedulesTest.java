@@ -1,5 +1,6 @@
 package io.kvorum.sim.mistakes;
 
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.CoordinatorMessages;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A removed node returns with its files, after the others have deleted and purged keys that it holds. */
+/** A removed node rejoins with its old files, after the cluster has deleted and purged keys that they hold. Those must stay deleted. */
 @Tag("medium")
 class RejoinSchedulesTest {
     private Site site;
@@ -166,8 +167,7 @@ class RejoinSchedulesTest {
         assertThat(site.ask(1, new CoordinatorMessages.Join(old, Applicant.parse("empty=false,n=3,given=false,zone=")))
                         .cause())
                 .hasMessageContainingAll("upgrade it", "empty data directory");
-        assertThat(site.ask(1, new CoordinatorMessages.Join(old, Applicant.parse("empty=true,n=3,given=false,zone=")))
-                        .cause())
-                .isNull();
+        assertSucceeded(
+                site.ask(1, new CoordinatorMessages.Join(old, Applicant.parse("empty=true,n=3,given=false,zone="))));
     }
 }

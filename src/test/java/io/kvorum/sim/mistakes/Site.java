@@ -33,7 +33,13 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** One of two simulated clusters with equal names and node ids, as its operator handles it. Nodes go by their numbers. */
+/**
+ * A simulated cluster with its {@link Application}, and the actions that an operator can take on it. Sites come in pairs, production and
+ * staging, which can reach each other and have the same cluster name and node ids, so that tests can mix them up.
+ *
+ * <p>Nodes are identified by number, so 1 is node1, and the parameter {@code at} is the node that receives a request. Requests advance
+ * virtual time, and return a completed future.
+ */
 final class Site {
     static final int MACHINES = 5;
 
@@ -56,7 +62,7 @@ final class Site {
         }
     }
 
-    /** A site and its {@link #neighbour}, whose nodes have not been started. Both purge within about a minute. */
+    /** Creates a site and its {@link #neighbour}, without starting their nodes. Both purge tombstones within about a minute. */
     static Site create(int founders, int n, ConflictPolicy policy, long seed, Tuning tuning, Consumer<String> log) {
         SimSettings settings = new SimSettings(
                 founders,
@@ -84,7 +90,7 @@ final class Site {
         return site;
     }
 
-    /** The same with nothing at random, and with the founders of the first site serving a few keys. */
+    /** Creates both sites with a fixed seed and no tuning, and bootstraps the first. */
     static Site running(int founders, int n, ConflictPolicy policy) {
         return create(
                         founders,
@@ -116,9 +122,9 @@ final class Site {
     }
 
     /**
-     * Gives the node its usual settings from its next start on: founders name each other, and the rest join the first.
+     * Resets the node's settings for its next start. By default, founders list each other as peers, and the other nodes join node1.
      *
-     * @param changes each {@code path=value}, or only the path of a setting to leave out
+     * @param changes overrides of the form {@code path=value}; a path alone omits that setting
      */
     void configure(int number, String... changes) {
         Map<String, String> flags = new TreeMap<>();
@@ -145,7 +151,7 @@ final class Site {
         cluster.changeAddress(node(number), flags.get("http.advertised"));
     }
 
-    /** The usual {@code cluster.peers} of a founder. */
+    /** Returns a founder's default {@code cluster.peers}. */
     String peersOf(int number) {
         return IntStream.rangeClosed(1, cluster.settings().nodes())
                 .filter(peer -> peer != number)
@@ -153,7 +159,7 @@ final class Site {
                 .collect(Collectors.joining(","));
     }
 
-    /** Starts the nodes, and waits until they are members and the cluster is at rest. */
+    /** Starts the nodes, and waits until they are members and the cluster is stable. */
     void start(int... numbers) {
         Arrays.stream(numbers).forEach(number -> node(number).start());
         within(
@@ -162,6 +168,7 @@ final class Site {
                 () -> Arrays.stream(numbers).allMatch(number -> members().contains(number)) && isAtRest());
     }
 
+    /** Cuts the power of the nodes, and keeps them down. */
     void kill(int... numbers) {
         for (int number : numbers) {
             node(number).leaveDown();
@@ -169,7 +176,7 @@ final class Site {
         }
     }
 
-    /** Starts the node anew with these changes to its usual settings, and does not wait. */
+    /** Crashes the node if it is running, and starts it with these changes (see {@link #configure}). It does not wait for the start. */
     void boot(int number, String... changes) {
         kill(number);
         configure(number, changes);
@@ -198,7 +205,7 @@ final class Site {
         pass(SimSettings.TIMEOUT_MILLIS);
     }
 
-    /** Waits until all members serve, and judges all keys and the counter. */
+    /** Waits until the cluster is stable, and checks all keys and the counter. */
     void verify() {
         awaitRest(PATIENCE_SECONDS);
         application.verify();
@@ -206,7 +213,7 @@ final class Site {
         cluster.history().verify();
     }
 
-    /** Whether the node has found, at any time, that it had lost data. */
+    /** Whether the node has ever detected that it lost data. */
     boolean hasLostData(int number) {
         return node(number)
                         .process()
@@ -219,7 +226,7 @@ final class Site {
                 > 1;
     }
 
-    /** Boots a node that must exit, and returns its reason. */
+    /** Reboots a node that must refuse to start, and returns its error message. */
     String refusedBoot(int number, String... changes) {
         boot(number, changes);
         within(30, "the refusal of node" + number, () -> !node(number).isRunning());
@@ -227,7 +234,7 @@ final class Site {
         return node(number).startFailure().getMessage();
     }
 
-    /** The members, as the first node knows them. */
+    /** Returns the members in node1's topology. */
     List<Integer> members() {
         return IntStream.rangeClosed(1, MACHINES)
                 .filter(number -> list(1).isMember(node(number).id()))
@@ -235,12 +242,14 @@ final class Site {
                 .toList();
     }
 
+    /** Returns the node's topology, or {@link Topology#NONE} if it is down or has none yet. */
     Topology list(int at) {
         return node(at).isUp() && node(at).process().topology() != null
                 ? node(at).process().topology()
                 : Topology.NONE;
     }
 
+    /** Whether all members agree on a topology without pending changes, hold their ranges, and reach each other. */
     private boolean isAtRest() {
         Topology list = list(1);
         return ClusterId.of(list).isPresent()
@@ -266,7 +275,7 @@ final class Site {
         return ask(at, new CoordinatorMessages.Leave("node" + who, force));
     }
 
-    /** Removes a member as {@code cluster leave --wait} does, and leaves it as it is. */
+    /** Removes a member as {@code cluster leave --wait} does, without stopping or wiping it. */
     void remove(int who) {
         leave(1, who, true);
         within(
@@ -277,7 +286,7 @@ final class Site {
                         && isAtRest());
     }
 
-    /** Deletes some keys, and waits until no member has a trace of them. A dead leaver delays that by five minutes. */
+    /** Deletes some keys, and waits until all members have purged them. A removed node that is down delays that by five minutes. */
     void deleteAndPurge() {
         List<String> deleted = application.deleteSome();
         within(600, "the purge", () -> members().stream()
@@ -290,6 +299,7 @@ final class Site {
         return answer;
     }
 
+    /** Advances virtual time, and throws if either cluster has violated an invariant. */
     void pass(long millis) {
         for (long left = millis; left > 0; left -= STEP_MILLIS) {
             cluster.time().run(Math.min(left, STEP_MILLIS) * MILLI);
@@ -299,7 +309,7 @@ final class Site {
         neighbour.cluster.history().verify();
     }
 
-    /** Namesakes in a merged cluster dispute their addresses without end, so the run must stop at once. */
+    /** Fails as soon as the clusters merge, because nodes with the same id would then fight over their address forever. */
     private void requireApart() {
         if (!Collections.disjoint(clusterIds(), neighbour.clusterIds())) {
             throw new Violation(Promise.NO_VALUE_OUT_OF_NOWHERE, "The two clusters have merged");

@@ -1,5 +1,6 @@
 package io.kvorum.sim.mistakes;
 
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.version.ConflictPolicy;
@@ -9,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Members are removed that never ran, or that only look dead. */
+/** Removes members that were added by mistake and never ran, or that only appear to be down. */
 @Tag("medium")
 class UndoSchedulesTest {
     @ParameterizedTest
@@ -20,7 +21,7 @@ class UndoSchedulesTest {
         site.pass(2_000);
 
         IntStream.range(7, 7 + typos)
-                .forEach(typo -> assertThat(site.leave(1, typo, force).cause()).isNull());
+                .forEach(typo -> assertSucceeded(site.leave(1, typo, force)));
 
         site.awaitRest(5);
         site.within(5, "conditional writes", () -> site.members().stream()

@@ -1,5 +1,6 @@
 package io.kvorum.sim.mistakes;
 
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.CoordinatorMessages;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A wrong address merges no clusters, while nodes that belong together still find each other. */
+/** Checks that a wrong address never merges two clusters, and that nodes of the same cluster still find each other. */
 @Tag("medium")
 class WrongAddressSchedulesTest {
     private final Site site = Site.running(3, 3, ConflictPolicy.LWW);
@@ -57,7 +58,7 @@ class WrongAddressSchedulesTest {
     void node_of_another_cluster_that_starts_after_the_join_stays_down_until_it_is_removed(int target) {
         other.found().start(4);
         other.kill(target);
-        assertThat(site.join(1, 4, other.address(target)).cause()).isNull();
+        assertSucceeded(site.join(1, 4, other.address(target)));
         other.start(target);
         site.pass(5_000);
 
@@ -100,7 +101,7 @@ class WrongAddressSchedulesTest {
         site.pass(2_000);
 
         assertThat(site.join(1, 5, site.address(4)).cause()).hasMessageContaining("different clusters");
-        assertThat(site.join(1, 4, site.address(4)).cause()).isNull();
+        assertSucceeded(site.join(1, 4, site.address(4)));
         site.start(4);
         site.application.verify();
     }
@@ -126,7 +127,7 @@ class WrongAddressSchedulesTest {
         site.pass(5_000);
         assertThat(site.members()).containsExactly(1, 2, 3);
 
-        assertThat(site.join(1, 4, site.address(4)).cause()).isNull();
+        assertSucceeded(site.join(1, 4, site.address(4)));
         site.start(4);
 
         assertThat(ClusterId.of(site.list(1))).isEqualTo(original);
@@ -162,7 +163,7 @@ class WrongAddressSchedulesTest {
         assertBothAreIntact();
     }
 
-    /** Versions before 0.7.0 state no id with their calls, but their member lists carry one. */
+    /** Versions before 0.7.0 send no cluster id header, but their topologies carry the id. */
     @Test
     void caller_that_states_no_id_is_judged_by_its_member_list() {
         other.cluster.network().holdBy((from, call, send) -> {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Backups of a simulated cluster, while either side restarts and a replica is behind. */
+/** Backs up a simulated cluster while the backup job and the nodes restart, and while a replica is stale. */
 @Tag("long")
 class BackupSchedulesTest {
     private static final int KEYS = 300;

@@ -14,12 +14,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A rebuild yields to clients while the compaction of the receiver's table lags. */
+/** Checks that a rebuild gives way to client writes while compaction lags on the receiving node. */
 @Tag("long")
 class CompactionLagSchedulesTest {
     private static final List<String> KEYS =
             IntStream.range(0, 80).mapToObj(i -> "key" + i).toList();
-    /** Without these calls, anti-entropy brings no record. */
+    /** Dropping these calls disables anti-entropy, so that only the rebuild transfers records. */
     private static final String REPAIRS = ".* (fetch|bucket-digests)";
 
     private static final RequestOptions TO_ALL = RequestOptions.NONE.with(RequestFields.W, QuorumLevel.ALL);

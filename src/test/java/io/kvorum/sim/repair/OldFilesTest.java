@@ -10,10 +10,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A replica starts on the files of an earlier start. */
+/** Restarts a replica on a disk that was rolled back to an earlier incarnation. */
 @Tag("medium")
 class OldFilesTest {
-    /** Nodes have told each other of their starts by then, and have not compared their records yet. */
+    /** Long enough for nodes to exchange their incarnations, but too short for anti-entropy to run. */
     private static final long SOON_MILLIS = 2_000;
 
     @Test

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What anti-entropy and transfers cost, and when a transfer must not resume. Nodes with even numbers keep their records on disk. */
+/** Checks how much work anti-entropy and range transfers do, and when a transfer may resume. Even-numbered nodes use the disk engine. */
 @Tag("medium")
 class RepairSchedulesTest {
     private static final int PAGES = 15;
@@ -30,7 +30,7 @@ class RepairSchedulesTest {
     private static final List<String> KEYS = IntStream.range(0, PAGES * Tuning.PAGE_RECORDS)
             .mapToObj(i -> "key" + i)
             .toList();
-    /** Longer than a call may take. */
+    /** Exceeds the peer timeout. */
     private static final long CUT_MILLIS = 700;
 
     private MoveScript script;
@@ -143,7 +143,7 @@ class RepairSchedulesTest {
         assertThat(ofHolder.comparedRecords() - before).isEqualTo(left);
     }
 
-    /** A call that is held until it has timed out still reaches the source, and only its answer is lost. */
+    /** Delays transfer calls until they time out. They still reach the source, so only their responses are lost. */
     private void cutThreeTimes() {
         for (int cut = 0; cut < 3; cut++) {
             awaitPages(2);
@@ -218,7 +218,7 @@ class RepairSchedulesTest {
         awaitPages(1);
         script.kill(1);
         start(1);
-        // Walks of the same numbers, which have also come to their third page, but leave keys out.
+        // Open scans that reuse the old scan ids and have also reached their third page, but skip some keys.
         for (int walk = 0; walk < 4; walk++) {
             String cursor = script.must(1, new StorageMessages.NextSlice(KEYS.subList(0, 20)::contains, 0, false, null))
                     .cursor();

@@ -1,6 +1,7 @@
 package io.kvorum.sim.repair;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.BusMessage;
@@ -32,8 +33,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What anti-entropy scans after a restart, in clusters with more nodes than replicas. All keys lie in sections that a token divides, and
- * half of the nodes keep them on disk.
+ * Checks how much anti-entropy scans after a restart, in clusters with more nodes than replicas. All keys lie in sections that a token
+ * divides, and about half of the nodes use the disk engine.
  */
 @Tag("long")
 class RestartScansTest {
@@ -168,7 +169,6 @@ class RestartScansTest {
         node.receive(message, SimSettings.TIMEOUT_MILLIS, done -> done.onComplete(answer), () -> answer.fail("reset"));
         Future<A> result = answer.future();
         cluster.time().runUntil(result::isComplete, SECONDS.toNanos(10));
-        assertThat(result.succeeded()).as(String.valueOf(result.cause())).isTrue();
-        return result.result();
+        return assertSucceeded(result);
     }
 }

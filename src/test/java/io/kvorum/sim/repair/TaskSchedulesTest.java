@@ -15,12 +15,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A rebuild follows the rate limit, and shows whether it is throttled or stalled. */
+/** Checks that a rebuild obeys its rate limit, and reports whether it is throttled or stalled. */
 @Tag("long")
 class TaskSchedulesTest {
     private static final List<String> KEYS =
             IntStream.range(0, 160).mapToObj(i -> "key" + i).toList();
-    /** Without these calls, anti-entropy brings no record. */
+    /** Dropping these calls disables anti-entropy, so that only the rebuild transfers records. */
     private static final String REPAIRS = ".* (fetch|bucket-digests)";
 
     private final MoveScript script = MoveScript.of(3);

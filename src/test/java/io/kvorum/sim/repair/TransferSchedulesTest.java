@@ -20,14 +20,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A transfer from large stores sends each record once, also across restarts, and still brings what only one source holds. */
+/**
+ * Checks that a range transfer from large stores sends each record once, even across restarts, without missing records that only one source
+ * holds.
+ */
 @Tag("long")
 class TransferSchedulesTest {
     private static final List<String> KEYS =
             IntStream.range(0, 160).mapToObj(i -> "key" + i).toList();
+    /** This and {@link #MEMORY} select the engine, as values of {@link Tuning#diskPercent}. */
     private static final int DISK = 100;
     private static final int MEMORY = 0;
-    /** Without these calls, neither anti-entropy nor cleanup brings a record. */
+    /** Dropping these calls keeps anti-entropy and cleanup from copying records. */
     private static final String REPAIRS = ".* (fetch|bucket-digests)";
 
     private MoveScript script;
@@ -76,7 +80,7 @@ class TransferSchedulesTest {
         script.start(4);
     }
 
-    /** Starts an operation, and returns the members that it ends with. Node 3 rebuilds, and node 4 joins or leaves. */
+    /** Starts an operation, and returns the expected members after it. Node 3 rebuilds, and node 4 joins or leaves. */
     private int[] begin(String operation) {
         switch (operation) {
             case "rebuild" -> loseDisk(3);
@@ -126,7 +130,7 @@ class TransferSchedulesTest {
     }
 
     @Test
-    void each_record_travels_once_in_a_leave() {
+    void leave_transfers_each_record_once() {
         found(4, DISK);
         long ofLeaver = keysOf(4);
 

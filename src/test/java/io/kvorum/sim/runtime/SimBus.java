@@ -14,15 +14,27 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The event bus inside one simulated process: a message arrives after all that is due. */
+/**
+ * The event bus of one simulated process, in place of {@code VertxBus}. Requests and responses are queued on the process's {@link SimLoop},
+ * so a handler never runs inside its caller.
+ *
+ * <p>The bus loses no messages. A request fails with {@code NOT_READY} if its address has no handler, and with {@code OUTCOME_UNKNOWN} if
+ * it times out.
+ */
 public final class SimBus implements Bus {
     private final SimLoop loop;
     private final Consumer<Throwable> surprised;
     private Consumer<BusMessage<?>> spy = message -> {};
+    /** The message types that succeed without reaching a handler. */
     private final Set<Class<?>> skipped = new HashSet<>();
+    /** The handler of each address. */
     private final Map<String, Function<BusMessage<?>, Future<?>>> handlers = new TreeMap<>();
 
-    /** @param surprised told of failures that are no {@link KvorumException}, as the log would be */
+    /**
+     * Creates a bus without handlers.
+     *
+     * @param surprised receives any failure of a handler that is not a {@link KvorumException}; a real node would log it
+     */
     public SimBus(SimLoop loop, Consumer<Throwable> surprised) {
         this.loop = loop;
         this.surprised = surprised;
@@ -34,12 +46,12 @@ public final class SimBus implements Bus {
         return () -> handlers.remove(address);
     }
 
-    /** Sets who sees each question. */
+    /** Sets the observer that sees each request as it is sent, replacing the previous one. */
     public void onMessage(Consumer<BusMessage<?>> other) {
         spy = other;
     }
 
-    /** From now on messages of this type succeed at once, and reach no handler. */
+    /** Stubs out a message type: its requests succeed immediately, and reach neither a handler nor the observer. */
     public void skip(Class<? extends BusMessage<Void>> type) {
         skipped.add(type);
     }
@@ -53,7 +65,12 @@ public final class SimBus implements Bus {
         return ask(address, message, timeoutMillis, loop::later, loop::later);
     }
 
-    /** Asks by these ways for the question and for its answer. */
+    /**
+     * Sends a request, and lets the caller control its delivery. Front loops use this to add the delay of a {@link SimHop}.
+     *
+     * @param there schedules the delivery of the request to the handler
+     * @param back schedules the delivery of the response to the caller
+     */
     @SuppressWarnings("unchecked")
     public <A> Future<A> ask(
             String address,

@@ -5,7 +5,10 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.function.Consumer;
 
-/** The queue from one event loop of a process to another. Tasks keep their order, and now and then the other loop is held up. */
+/**
+ * Simulates handing tasks from one event loop of a process to another. Tasks arrive in FIFO order after a short random delay, and
+ * occasionally after a long one, as if the receiving loop had stalled.
+ */
 public final class SimHop implements Consumer<Runnable> {
     private static final int USUAL_NANOS = 50_000;
     private static final int HELD_UP_NANOS = 5_000_000;
@@ -14,9 +17,10 @@ public final class SimHop implements Consumer<Runnable> {
     private final SimTime time;
     private final SimLoop loop;
     private final Random random;
-    /** The end of a pause may reorder events, so each event takes the oldest task. */
+    /** The tasks in flight. Resuming a paused process can reorder events, so each event runs the oldest task instead of a fixed one. */
     private final Queue<Runnable> tasks = new ArrayDeque<>();
 
+    /** When the newest task arrives. No later task may arrive before it. */
     private long lastArrivalNanos;
 
     public SimHop(SimTime time, SimLoop loop, Random random) {

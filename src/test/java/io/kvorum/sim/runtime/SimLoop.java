@@ -11,25 +11,33 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * One process of a node: its event loop and its disk thread. Nothing of it happens after its end, and while it is paused
- * everything waits.
+ * The event loop ({@link Scheduler}) and disk thread ({@link Background}) of one simulated process, both running on {@link SimTime}.
+ *
+ * <p>The process's tasks all pass through this class, which is how faults reach them: a paused loop defers its tasks, and a terminated loop
+ * drops them. Each incarnation of a node gets a new loop, so no timer or callback survives a crash.
  */
 public final class SimLoop implements Scheduler, Background {
+    /** Handing a result from another thread to the loop takes between one and two times this long. */
     private static final long HOP_NANOS = 5_000;
 
     private final SimTime time;
     private final Random random;
     private final LongSupplier diskNanos;
     private final Consumer<Throwable> broken;
+    /** The pending operations of the disk thread, which runs one at a time. */
     private final Queue<Runnable> diskWork = new ArrayDeque<>();
+    /** Whether the next disk operation is already scheduled. */
     private boolean diskBusy;
+    /** The tasks that became due during the current pause. */
     private final Queue<Runnable> whilePaused = new ArrayDeque<>();
     private boolean paused;
     private boolean ended;
 
     /**
-     * @param diskNanos how long the next disk work takes; longer than a hop, so that results arrive in order
-     * @param broken told of what a task throws; a loss of power among them ends the process
+     * Creates a running loop.
+     *
+     * @param diskNanos supplies the latency of each disk operation; it must exceed a thread hop, so that results arrive in order
+     * @param broken receives whatever a task throws, including the {@link PowerLoss} that must crash the process
      */
     public SimLoop(SimTime time, Random random, LongSupplier diskNanos, Consumer<Throwable> broken) {
         this.time = time;
@@ -46,11 +54,12 @@ public final class SimLoop implements Scheduler, Background {
         return ended;
     }
 
+    /** Drops all pending and future tasks, as when the process exits. */
     public void end() {
         ended = true;
     }
 
-    /** Lets nothing happen before {@link #resume}. */
+    /** Defers all tasks until {@link #resume}, like SIGSTOP or a long GC pause. */
     public void pause() {
         paused = true;
     }
@@ -59,14 +68,14 @@ public final class SimLoop implements Scheduler, Background {
         return paused;
     }
 
-    /** Lets all that waited happen, in its order. */
+    /** Ends a pause, and enqueues the deferred tasks in their original order. */
     public void resume() {
         paused = false;
         whilePaused.forEach(this::later);
         whilePaused.clear();
     }
 
-    /** Runs the task on this loop, now unless it is paused. */
+    /** Runs the task immediately, unless the loop is paused or terminated. */
     public void run(Runnable task) {
         if (ended) {
             return;
@@ -82,15 +91,14 @@ public final class SimLoop implements Scheduler, Background {
         }
     }
 
-    /** Runs the task on this loop after all that is due. */
+    /** Enqueues the task behind those that are already due. */
     public void later(Runnable task) {
         time.after(0, () -> run(task));
     }
 
     @Override
     public Cancellable after(long delayMillis, Runnable task) {
-        // A timer that falls due during a pause waits among the paused tasks, where cancelling its event does not reach
-        // it.
+        // A timer that fires during a pause becomes a deferred task, so cancelling its event is not enough.
         AtomicBoolean cancelled = new AtomicBoolean();
         Runnable unlessCancelled = () -> {
             if (!cancelled.get()) {
@@ -112,7 +120,7 @@ public final class SimLoop implements Scheduler, Background {
         }
     }
 
-    /** What the kernel does on the loop's behalf, beside the disk thread. */
+    /** Returns an executor for asynchronous kernel I/O, which has disk latency but bypasses the disk thread's queue. */
     public Background kernel() {
         return new Background() {
             @Override
@@ -124,7 +132,7 @@ public final class SimLoop implements Scheduler, Background {
         };
     }
 
-    /** A thread beside the disk thread that takes no time, and so leaves the random choices of a seed as they are. */
+    /** Returns an extra background thread without latency. It draws no random numbers, so it does not shift a seed's other draws. */
     public Background sideThread() {
         return new Background() {
             @Override

@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 
-/** The links between nodes, each way on its own: slow, lossy, doubling, or cut. */
+/**
+ * The simulated network between nodes. Each direction between two nodes is a separate {@link Link}, which can delay, drop or duplicate
+ * messages. Faults are injected by setting a link's fields. Scripted tests control individual calls with an {@link Holder}.
+ */
 public final class SimNetwork {
     private static final long MICRO = 1_000;
     private static final long MIN_NANOS = 50 * MICRO;
@@ -15,24 +18,30 @@ public final class SimNetwork {
     private final SimTime time;
     private final Random random;
     private final Coverage coverage;
+    /** The links, keyed by {@code from>to} and created on first use. */
     private final Map<String, Link> links = new TreeMap<>();
 
+    /** The latency that distance adds to every message. */
     private long oneWayNanos;
     private boolean hasSidecars;
     private Holder holder = (from, call, send) -> false;
 
-    /** May keep a call back, and send it later or never. */
+    /** Lets a test drop or delay individual calls. */
     @FunctionalInterface
     public interface Holder {
+        /** Returns true to take the call off the network. It is then delivered only if the interceptor runs {@code send}. */
         boolean holds(String from, Wire.Call call, Runnable send);
     }
 
-    /** One way from one node to another. */
+    /** The current faults of one direction between two nodes. A new link is healthy. */
     public static final class Link {
+        /** Whether every message is dropped. */
         public boolean cut;
+        /** The probability that a message is dropped, from 0 to 1. */
         public double loss;
+        /** The probability that a call is sent twice. Responses are never duplicated. */
         public double duplication;
-        /** Longest extra delay; a wide one reorders. */
+        /** The upper bound of a random extra delay per message. A large one reorders messages. */
         public long extraNanos;
     }
 
@@ -46,7 +55,7 @@ public final class SimNetwork {
         return links.computeIfAbsent(from + ">" + to, unused -> new Link());
     }
 
-    /** From now on a proxy answers in place of each node that is not running, or dies during a call. */
+    /** Puts a sidecar proxy in front of every node. It responds with an error if its node is down, or crashes during a call. */
     public void addSidecars() {
         hasSidecars = true;
     }
@@ -55,7 +64,7 @@ public final class SimNetwork {
         return hasSidecars;
     }
 
-    /** Moves all nodes further apart. Distance is no fault, so healing leaves it. */
+    /** Increases the round-trip time between all nodes. Distance is not a fault, so {@link #healAll} keeps it. */
     public void addRoundTrip(long nanos) {
         oneWayNanos += nanos / 2;
     }
@@ -64,7 +73,7 @@ public final class SimNetwork {
         links.clear();
     }
 
-    /** Brings a message over, or loses it. */
+    /** Sends a response, which the link may delay or drop. */
     public void deliver(String from, String to, Runnable arrival) {
         send(link(from, to), arrival);
     }
@@ -73,7 +82,7 @@ public final class SimNetwork {
         holder = other;
     }
 
-    /** Brings a call over, perhaps twice, or loses it. */
+    /** Sends a call, unless the interceptor takes it. The link may delay, drop or duplicate it. */
     public void deliverCall(String from, String to, Wire.Call call, Runnable arrival) {
         Runnable send = () -> deliverPerhapsTwice(from, to, arrival);
         if (!holder.holds(from, call, send)) {

@@ -12,14 +12,17 @@ import java.util.Random;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** The thread of a store on disk, with its readers. It stalls now and then while the node's loops go on, and so do single reads. */
+/**
+ * The disk engine's store thread and reader threads in one simulated process. Tasks run in FIFO order. The store thread and individual
+ * reads stall at random, while the node's event loops keep running.
+ */
 public final class SimStoreThread implements Scheduler, Executor {
     private static final int TASKS_PER_STALL = 300;
     private static final int READS_PER_STALL = 25;
     private static final int LONGEST_STALL_MILLIS = 100;
-    /** Peers suspect no node that has been silent for less than this. */
+    /** How long a node must be unresponsive before its peers can suspect it. */
     private static final long SILENCE_NANOS = 100_000_000;
-    /** Stalls are in a row if no more than a few disk operations lie between them. */
+    /** Stalls form a streak if they are at most this far apart, which is the time of a few disk operations. */
     private static final long ROW_GAP_NANOS = 2_000_000;
 
     private static final int READS_PER_FAILURE = 4;
@@ -29,14 +32,16 @@ public final class SimStoreThread implements Scheduler, Executor {
     private final Random random;
     private final Coverage coverage;
     private final Queue<Runnable> tasks = new ArrayDeque<>();
+    /** Whether a task of the store thread is running. Table faults are injected only then. */
     private boolean isInTask;
     private boolean stalls = true;
     private long lastStallEndNanos;
-    /** The sum of the latest stalls in a row. */
+    /** The total duration of the latest streak of stalls. */
     private long rowNanos;
-    /** When the latest long row reached {@link #SILENCE_NANOS}. */
+    /** When the latest long streak reached {@link #SILENCE_NANOS}. */
     private long silentFromNanos;
 
+    /** When that streak ends. */
     private long silentUntilNanos;
 
     public SimStoreThread(SimLoop process, Random random, Coverage coverage) {
@@ -45,12 +50,12 @@ public final class SimStoreThread implements Scheduler, Executor {
         this.coverage = coverage;
     }
 
-    /** From now on neither the thread nor its readers stall. Two stalls in a row can outlast a short peer timeout. */
+    /** Stops injecting stalls, two of which in a row can exceed a short peer timeout. */
     public void endStalls() {
         stalls = false;
     }
 
-    /** Whether stalls in a row have lasted long enough for peers to give up on the node, and went on after this time. */
+    /** Whether a streak of stalls was long enough for peers to suspect the node, and lasted beyond the given time. */
     public boolean hasStalledLongSince(long nanos) {
         return silentFromNanos <= process.nowNanos() && silentUntilNanos > nanos;
     }
@@ -93,9 +98,9 @@ public final class SimStoreThread implements Scheduler, Executor {
     }
 
     /**
-     * Draws whether a fault strikes this call of the table. The reads of judges and of prefetches never fail.
+     * Decides at random whether the current table call suffers the fault. Reads by checkers and prefetches never fail.
      *
-     * @param broken hears of a node that goes on after a failed read
+     * @param broken is called if the node keeps running after a failed read
      */
     public boolean strikes(SimTable.Fault fault, Consumer<Violation> broken) {
         boolean isRead = fault == SimTable.Fault.FAILED_READ;
@@ -104,7 +109,7 @@ public final class SimStoreThread implements Scheduler, Executor {
         }
         coverage.count("table " + fault);
         if (isRead) {
-            // The timers of a process that has ended do not run.
+            // This timer fires only if the process is still alive.
             process.after(
                     LONGEST_STALL_MILLIS,
                     () -> broken.accept(new Violation(Promise.DAMAGE_IS_REPORTED, "a node outlived a failed read")));
@@ -133,12 +138,12 @@ public final class SimStoreThread implements Scheduler, Executor {
         return () -> cancelled[0] = true;
     }
 
-    /** The process's disk thread, which calls back here. */
+    /** Returns the process's disk thread, with callbacks on the store thread. */
     public Background disk() {
         return callingBack(process, Runnable::run);
     }
 
-    /** Readers that overtake each other. */
+    /** Returns the reader threads, whose reads can complete out of order. */
     public Background readers() {
         return callingBack(process.kernel(), read -> process.after(stallMillis(READS_PER_STALL, "read stalled"), read));
     }

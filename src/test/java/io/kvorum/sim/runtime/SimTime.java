@@ -8,19 +8,26 @@ import java.util.Queue;
 import java.util.function.BooleanSupplier;
 
 /**
- * Virtual time: what is to happen, in the order of its moment and then of its making. Everything in a simulation happens
- * here, so the sequence of events is the trace of the run.
+ * The virtual clock and event queue of a simulation. Timers, messages and disk operations are all scheduled here, and run on the caller's
+ * thread, ordered by time and then FIFO.
+ *
+ * <p>Time stands still until a test calls {@link #run} or {@link #runUntil}. It then jumps from one event to the next, so waiting is free
+ * and a run is deterministic. To verify that, components {@link #trace} what they do, and tests compare the resulting hashes.
  */
 public final class SimTime {
     private final PriorityQueue<Event> events = new PriorityQueue<>();
+    /** Vert.x catches what the listener of a future throws. It is collected here, so that it fails the run. */
     private final Queue<Throwable> thrownByListeners = new ArrayDeque<>();
+    /** The time since the start of the run. It never decreases. */
     private long nowNanos;
+    /** Numbers the events as they are scheduled, to break ties between those that are due at the same time. */
     private long made;
+    /** The FNV-1a hash of the trace so far. */
     private long hash = 0xcbf29ce484222325L;
     private long happened;
     private Runnable observer = () -> {};
 
-    /** Something that is to happen. */
+    /** A scheduled task. If it is cancelled, it stays in the queue and is skipped when it is due. */
     private static final class Event implements Comparable<Event> {
         private final long atNanos;
         private final long number;
@@ -40,7 +47,7 @@ public final class SimTime {
         }
     }
 
-    /** Calls an event off. */
+    /** The handle of a scheduled task. */
     @FunctionalInterface
     public interface Cancel {
         void cancel();
@@ -50,24 +57,28 @@ public final class SimTime {
         return nowNanos;
     }
 
-    /** Lets something happen so much later. */
+    /** Schedules a task after a delay. With no delay, it runs after the tasks that are already due. */
     public Cancel after(long delayNanos, Runnable body) {
         Event event = new Event(nowNanos + Math.max(0, delayNanos), made++, body);
         events.add(event);
         return () -> event.cancelled = true;
     }
 
-    /** Lets time pass until the condition holds, at most so long; it is looked at after every event. */
+    /**
+     * Runs events until the condition holds or the timeout elapses. The condition is evaluated first, and again after every event.
+     *
+     * @return false if the timeout elapsed
+     */
     public boolean runUntil(BooleanSupplier condition, long longestNanos) {
         VertxContexts.onListenerException(thrownByListeners::add);
         try {
-            return advance(condition, nowNanos + longestNanos);
+            return processEvents(condition, nowNanos + longestNanos);
         } finally {
             VertxContexts.onListenerException(null);
         }
     }
 
-    private boolean advance(BooleanSupplier condition, long end) {
+    private boolean processEvents(BooleanSupplier condition, long end) {
         while (!condition.getAsBoolean()) {
             Event next = events.peek();
             if (next == null || next.atNanos > end) {
@@ -95,22 +106,22 @@ public final class SimTime {
         }
     }
 
-    /** Sets who looks at the cluster after every event. */
+    /** Sets the observer that runs after every event, replacing the previous one. */
     public void afterEachEvent(Runnable other) {
         observer = other;
     }
 
-    /** Lets time pass as if all machines were frozen: what falls due meanwhile happens afterwards. */
+    /** Moves the clock forward without running events, as if all machines were suspended. Overdue events run at the next advance. */
     public void skip(long nanos) {
         nowNanos += nanos;
     }
 
-    /** Lets so much time pass. */
+    /** Advances the clock, running every event that is due on the way. */
     public void run(long nanos) {
         runUntil(() -> false, nanos);
     }
 
-    /** Takes something that happened into the trace (FNV-1a over its parts and the moment). */
+    /** Mixes the current time, a label and a detail into the trace hash. */
     public void trace(String what, long detail) {
         mix(nowNanos);
         mix(what.hashCode());
@@ -123,12 +134,12 @@ public final class SimTime {
         }
     }
 
-    /** Equal for equal runs. */
+    /** Returns the fingerprint of the run so far. Two runs of the same seed must have the same one. */
     public long traceHash() {
         return hash;
     }
 
-    /** Events so far. */
+    /** Returns the number of events that have run. */
     public long happened() {
         return happened;
     }

@@ -15,16 +15,18 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Records what happens inside one node: what the members remember of it, what it asks its disk to do, and which reads it
- * serves. A line is left out if it only repeats the last line on the same subject.
+ * Implements the scenario command {@code follow}. It adds one node's internal events to the transcript: the incarnation that each peer
+ * remembers of it, its storage requests, and which reads it serves. Consecutive identical lines on a subject are omitted.
  */
 final class FollowedNode {
     private final SimNode node;
+    /** The calls to show, identified by the first word of their {@link MessageText} description. */
     private final Set<String> kinds;
     private final Transcript transcript;
+    /** The latest line on each subject. */
     private final Map<String, String> lastLines = new HashMap<>();
 
-    /** @param kinds the calls to show, by the word with which their descriptions begin */
+    /** Creates a tracer, which takes effect once it is passed to {@link SteppedNetwork#follow}. */
     FollowedNode(SimNode node, Set<String> kinds, Transcript transcript) {
         this.node = node;
         this.kinds = kinds;
@@ -35,7 +37,7 @@ final class FollowedNode {
         return node.id().equals(caller) && kinds.contains(description.replaceFirst("\\W.*", ""));
     }
 
-    /** Records the first incarnation of this node that each member states. */
+    /** Records which incarnation of this node a peer remembers, the first time that peer reports it. */
     void heard(String from, String to, String knowsOrNull) {
         if (kinds.contains("Remembers") && node.id().equals(to) && !to.equals(from)) {
             String text = knowsOrNull == null ? "nothing" : ofIncarnation(Incarnation.parse(knowsOrNull));
@@ -60,7 +62,7 @@ final class FollowedNode {
         }
     }
 
-    /** Records a change of the reads that the node serves. */
+    /** Records which reads the node serves, if that has changed. */
     void observe() {
         if (node.isRunning() && node.process().coordinator() != null) {
             note("reads", ofGate(node.process().coordinator().members().readGate()));

@@ -38,7 +38,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Describes a message in one line, decoded from its bytes. A call of any other kind shows as its method and path. */
+/** Decodes the messages between nodes into one-line descriptions for a {@link Transcript}. Unknown calls show as method and path. */
 final class MessageText {
     private static final RequestRules RULES = new RequestRules(1_024, 1_024, 1_000, 1_000);
 

@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Plays each scenario's commands, and compares the messages with those in its file. {@link ScenarioPlayer} has the format. */
+/**
+ * Golden tests of the protocols: runs each scenario file, and compares its output with the file. See {@link ScenarioPlayer} for the format.
+ */
 @Tag("long")
 class ProtocolScenarioTest {
     private static final Path DIRECTORY = Path.of("src/test/resources/scenarios/protocols");

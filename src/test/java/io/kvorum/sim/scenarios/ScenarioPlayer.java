@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
  *   first                     this is the first attempt with that id
  *   lost                      the response does not reach the client
  * delete KEY at NODE        deletes, and waits for the response
- * advance 200ms             lets time pass
+ * advance 200ms             advances virtual time
  * start node4               starts a node, and delivers nothing yet. A new node asks node1 to join
  * kill node2                cuts the node's power
  * wipe node2                replaces the disk of a node that is down with an empty one
@@ -49,11 +49,13 @@ import java.util.stream.IntStream;
  * </pre>
  */
 final class ScenarioPlayer {
-    /** After so long, new nodes have told each other all about themselves. */
+    /** The time that new nodes need to finish their initial gossip. */
     private static final long INTRODUCED_MILLIS = 2_000;
 
     private final Transcript transcript = new Transcript();
+    /** The write id of each client that the scenario names. */
     private final Map<String, WriteId> ids = new HashMap<>();
+    /** The files saved by the command {@code copy}, by node id. */
     private final Map<String, Map<String, byte[]>> copies = new HashMap<>();
     private MoveScript script;
     private SteppedNetwork network;
@@ -61,7 +63,7 @@ final class ScenarioPlayer {
 
     private ScenarioPlayer() {}
 
-    /** Returns the scenario with the output that its commands have now. */
+    /** Runs a scenario, and returns its text with the expected output replaced by the actual output. */
     static String play(List<String> lines) {
         ScenarioPlayer player = new ScenarioPlayer();
         for (String line : lines) {

@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Delivers the calls between nodes one at a time, so that random delays do not decide their order, and records them with
- * their responses. It leaves out {@link #BACKGROUND} calls, and each exchange of {@link #GOSSIP} in which both nodes only
- * repeat what they have said before. While it follows one node, it records only the chosen calls of that node.
+ * Delivers the calls between nodes one at a time, so that their order does not depend on random delays, and records them and their
+ * responses in the transcript. It omits {@link #BACKGROUND} calls, and {@link #GOSSIP} in which neither node sends anything new. While one
+ * node is traced, it records only the selected calls of that node.
  */
 final class SteppedNetwork {
     /** Long enough for a call, an fsync and the response, and far shorter than any timeout. */
@@ -27,11 +27,13 @@ final class SteppedNetwork {
 
     private final MoveScript script;
     private final Transcript transcript;
+    /** The calls intercepted during this step. They are sorted by sender and receiver before they join the queue. */
     private final List<Held> sentInThisStep = new ArrayList<>();
     private final Deque<Held> queue = new ArrayDeque<>();
+    /** The gossip that is already in the transcript, as sender plus description. */
     private final Set<String> said = new HashSet<>();
 
-    /** Null while the calls of all nodes are recorded. */
+    /** The tracer of a single node, or null while the calls of all nodes are recorded. */
     private FollowedNode followed;
 
     private record Held(String from, String to, Wire.Call call, Runnable send) {}
@@ -54,7 +56,7 @@ final class SteppedNetwork {
         return followed == null ? !BACKGROUND.contains(call.path()) : followed.shows(caller, MessageText.ofCall(call));
     }
 
-    /** Pings tell a followed node what the members remember, so their order then matters too. */
+    /** Queues a call. Background calls bypass the queue unless a node is traced, because its trace depends on the order of pings. */
     private boolean holds(String from, Wire.Call call, Runnable send) {
         return (followed != null || !BACKGROUND.contains(call.path()))
                 && sentInThisStep.add(new Held(from, receiver(call), call, send));
@@ -86,7 +88,7 @@ final class SteppedNetwork {
         transcript.message(receiver, caller, response);
     }
 
-    /** Delivers calls until the condition holds and none is left. */
+    /** Delivers calls until the condition holds and the queue is empty. */
     void drain(BooleanSupplier condition) {
         stepUntil(() -> queue.isEmpty() && condition.getAsBoolean());
     }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** The text of a scenario as it is played. Its timestamps are named t1, t2 and so on, in ascending order. */
+/** Collects a scenario's commands and their output. To keep the text stable, timestamps become t1, t2 and so on, in ascending order. */
 final class Transcript {
     private static final Pattern TIMESTAMP = Pattern.compile("\\d{13}\\.\\d{5}");
 
