@@ -58,7 +58,7 @@ final class Laboratory implements AutoCloseable {
         new MutantCompiler(sources, classes).compile(files, edits, directory);
         loader = new MutantLoader(List.of(directory, testClasses, classes));
         try {
-            simulation = loaded(SIMULATION).getMethod("broken", long.class, boolean.class);
+            simulation = loaded(SIMULATION).getMethod("findViolation", long.class, boolean.class);
         } catch (NoSuchMethodException e) {
             throw new IllegalStateException(SIMULATION + " cannot be called", e);
         }

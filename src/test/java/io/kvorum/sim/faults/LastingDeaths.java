@@ -20,13 +20,15 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 /**
- * Members that stay dead, frozen or cut off until the others have purged without them. Nodes join just before and during
- * that time, so the dead hold records of ranges that they have lost.
+ * A fault plan that checks that purges progress during a long outage. Some members stay dead (crashed, paused or partitioned) until the
+ * others have purged without them. Nodes join shortly before and during the outage, so the dead members hold records of ranges that they no
+ * longer own.
  *
  * @param zones the number of zones; 0 for none
  * @param deaths one fault for each dead member
- * @param others the joins, and passing faults of the other members
- * @param subject the number of the living founder to which the twist happens
+ * @param others the joins, and transient faults of the other members
+ * @param twist an additional fault of one surviving founder
+ * @param subject the zero-based index of that founder
  */
 public record LastingDeaths(
         SimSettings settings, int zones, List<Fault> deaths, List<Fault> others, Twist twist, int subject) {
@@ -36,7 +38,7 @@ public record LastingDeaths(
     private static final int SPARE_NODES = 2;
     private static final int DEATH_MILLIS = 12_000;
 
-    /** These keys are written before the deaths, and deleted after them. */
+    /** The number of keys that are written before the outage, and deleted during it. */
     private static final int KEYS = 30;
 
     private static final List<Kind> DEATHS = List.of(Kind.KILL, Kind.POWER_LOSS, Kind.PAUSE, Kind.CUT_OFF);
@@ -51,20 +53,20 @@ public record LastingDeaths(
         Kind.PAUSE
     };
 
-    /** What else happens to one of the living members. */
+    /** The additional fault of one surviving member. */
     public enum Twist {
         NONE,
-        /** It is removed without a move while the others are dead. */
+        /** The member is removed without a move during the outage. */
         LEAVE,
-        /** It gets an empty disk while the others are dead. */
+        /** The member loses its disk during the outage. */
         LOST_DISK,
-        /** After the purges it starts on files from before the deaths, and reaches only the members that were dead. */
+        /** After the purges, the member restarts on files from before the outage, and can reach only the members that were dead. */
         ROLLBACK,
-        /** The same, after one of the members that could recognize the files has been removed. */
+        /** Like {@link #ROLLBACK}, but one of the members that could detect the rollback is removed first. */
         ROLLBACK_AFTER_LEAVE
     }
 
-    /** One cluster in five has 8 to 12 founders. The pings of so many are costly. */
+    /** Derives a plan from the seed. Only one in five has 8 to 12 founders, because their pings are slow to simulate. */
     public static LastingDeaths draw(long seed, SimSettings drawn) {
         Random random = new Random(seed * Upgrade.SPREAD + 8);
         int fewest = drawn.spec().n() + 1;
@@ -100,7 +102,7 @@ public record LastingDeaths(
         return new LastingDeaths(settings, zones, deaths, others, twist, subject);
     }
 
-    /** To be called before the nodes start. */
+    /** Assigns the zones. Call it before the nodes start. */
     public void prepare(SimCluster cluster) {
         for (int i = 0; i < cluster.nodes().size() && zones > 0; i++) {
             SimNode node = cluster.nodes().get(i);
@@ -110,9 +112,9 @@ public record LastingDeaths(
     }
 
     /**
-     * Waits until the founders have reported their cleanups, and begins the story.
+     * Waits until the founders have reported their cleanups, and then schedules the plan's faults and writes.
      *
-     * @return the check to run once the clients are done, and before the dead return
+     * @return the check to run after the workload, and before the faults are healed
      */
     public Runnable play(SimCluster cluster, FaultPlayer player, Random random) {
         for (int seconds = 0; !cluster.haveAllCleanedUp(); seconds++) {
@@ -193,8 +195,8 @@ public record LastingDeaths(
     }
 
     /**
-     * Joins only take keys away, so a dead member can hold only the keys that it had at the founding. The keys of a node
-     * that has left without a move wait for all members.
+     * Requires that all tombstones are purged whose keys no dead member can hold. Joins only take keys away from a member, so the initial
+     * ring tells which those are. Keys of a node that left without a move are exempt, because their purge needs all members.
      */
     private void requirePurges(SimCluster cluster, Ring founded) {
         List<String> dead =
