@@ -146,11 +146,8 @@ public class StorageBenchmark {
     private void write(Blackhole hole) {
         Appended appended =
                 engine.appender().write(keys[next++ & (KEYS - 1)], value, null, Attributes.NONE, null, Window.ANY);
-        engine.appender().whenDurable(appended.sequence(), failure -> {
-            if (failure != null) {
-                throw new IllegalStateException("The write failed", failure);
-            }
-            hole.consume(appended);
+        engine.appender().whenDurable(appended.sequence(), () -> hole.consume(appended), failure -> {
+            throw new IllegalStateException("The write failed", failure);
         });
     }
 

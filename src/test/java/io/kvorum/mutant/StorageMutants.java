@@ -18,11 +18,11 @@ final class StorageMutants {
                     .in(WRITER, "            syncBatches();\n            fsyncNanos", "            fsyncNanos")
                     .caughtBySeed(1, Promise.STARTS_AGAIN),
             Mutant.of("batch-acked-after-its-first-record", "Only the first record of a batch waits for the fsync.")
-                    .in(WAL, "                batch.await(done);", """
+                    .in(WAL, "                batch.await(waiter);", """
                             if (sequence > batch.firstSequence()) {
-                                done.accept(null);
+                                onDurable.run();
                             } else {
-                                batch.await(done);
+                                batch.await(waiter);
                             }
                             """)
                     .caughtBySeed(35, Promise.READS_SEE_ACKNOWLEDGED_WRITES),
@@ -109,8 +109,8 @@ final class StorageMutants {
             Mutant.of("full-disk-acknowledged", "The writes of a batch that met a full disk are acknowledged.")
                     .in(
                             WAL,
-                            "        flush();\n        batches.forEach(batch -> settle(batch, why));",
-                            "        flush();\n        batches.forEach(batch -> settle(batch, null));")
+                            "        flush();\n        batches.forEach(batch -> failWaiters(batch, why));",
+                            "        flush();\n        batches.forEach(batch -> acknowledge(batch));")
                     .caughtByTest(
                             "storage.engine.DiskTroubleTest",
                             "a batch that fits stays, and no simulated one was dropped before seed 400"),

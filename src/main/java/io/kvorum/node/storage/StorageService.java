@@ -414,13 +414,15 @@ public final class StorageService {
             int at = i;
             if (failures.get(at) == null) {
                 // The outcome is known by now, so the callback runs immediately.
-                appender.whenDurable(sequences[at], failure -> failures.set(at, (KvorumException) failure));
+                appender.whenDurable(sequences[at], () -> {}, failure -> failures.set(at, (KvorumException) failure));
             }
         }
     }
 
     private Future<Void> durable(long sequence) {
-        return future(done -> appender.whenDurable(sequence, done));
+        Promise<Void> durable = Promise.promise();
+        appender.whenDurable(sequence, durable::complete, durable::fail);
+        return durable.future();
     }
 
     private Future<Void> snapshot() {

@@ -39,7 +39,11 @@ final class StoredVotes {
             pending.add(one);
         }
         Promise<List<Vote>> votes = Promise.promise();
-        engine.appender().whenDurable(last, failure -> votes.complete(told(pending, failure)));
+        engine.appender()
+                .whenDurable(
+                        last,
+                        () -> votes.complete(pending.stream().map(PendingVote::vote).toList()),
+                        failure -> votes.complete(votesAfterFailure(pending, failure)));
         return votes.future();
     }
 
@@ -55,10 +59,11 @@ final class StoredVotes {
         }
     }
 
-    private static List<Vote> told(List<PendingVote> pending, Throwable failureOrNull) {
+    /** Fails the votes that had to be logged. The others did not depend on the disk, and still stand. */
+    private static List<Vote> votesAfterFailure(List<PendingVote> pending, Throwable failure) {
         List<Vote> votes = new ArrayList<>(pending.size());
         for (PendingVote one : pending) {
-            votes.add(failureOrNull == null || one.sequence() == 0 ? one.vote() : Vote.Failed.of(failureOrNull));
+            votes.add(one.sequence() == 0 ? one.vote() : Vote.Failed.of(failure));
         }
         return votes;
     }

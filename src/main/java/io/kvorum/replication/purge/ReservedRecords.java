@@ -50,7 +50,7 @@ public final class ReservedRecords {
             last = Math.max(last, engine.appender().receive(tombstone).sequence());
         }
         Promise<String> durable = Promise.promise();
-        engine.appender().whenDurable(last, failure -> durable.complete(cursor, failure));
+        engine.appender().whenDurable(last, () -> durable.complete(cursor), durable::fail);
         return durable.future();
     }
 

@@ -110,7 +110,7 @@ public final class TombstoneGuard {
         Appended appended = into.apply(record);
         if (replaces && appended.sequence() != 0) {
             // Until the record is durable, other nodes still read the previous state here.
-            engine.appender().whenDurable(appended.sequence(), failure -> changed());
+            engine.appender().whenDurable(appended.sequence(), this::changed, failure -> changed());
         }
         return appended;
     }

@@ -238,14 +238,14 @@ public final class Appender {
      * outcome is known.
      *
      * @param sequence from {@link Appended}; 0 is always durable
-     * @param done receives null, or a {@code KvorumException}: DISK_FULL if the write was dropped, OUTCOME_UNKNOWN if
+     * @param onFailure receives a {@code KvorumException}: DISK_FULL if the write was dropped, OUTCOME_UNKNOWN if
      *     the disk failed
      */
-    public void whenDurable(long sequence, Consumer<Throwable> done) {
+    public void whenDurable(long sequence, Runnable onDurable, Consumer<Throwable> onFailure) {
         if (sequence == 0) {
-            done.accept(null);
+            onDurable.run();
         } else {
-            wal.whenDurable(sequence, done);
+            wal.whenDurable(sequence, onDurable, onFailure);
         }
     }
 

@@ -10,9 +10,12 @@ import java.util.function.Consumer;
 public final class Batch {
     private final long firstSequence;
     private final List<Record> records = new ArrayList<>();
-    private final List<Consumer<Throwable>> waiters = new ArrayList<>();
+    private final List<Waiter> waiters = new ArrayList<>();
     private long bytes;
     private long memory;
+
+    /** The callbacks of one {@link Wal#whenDurable} call. Exactly one of them runs. */
+    record Waiter(Runnable onDurable, Consumer<Throwable> onFailure) {}
 
     Batch(long firstSequence) {
         this.firstSequence = firstSequence;
@@ -30,7 +33,7 @@ public final class Batch {
         bytes += record.line().length + 1L;
     }
 
-    void await(Consumer<Throwable> waiter) {
+    void await(Waiter waiter) {
         waiters.add(waiter);
     }
 
@@ -46,7 +49,7 @@ public final class Batch {
         return records;
     }
 
-    List<Consumer<Throwable>> waiters() {
+    List<Waiter> waiters() {
         return waiters;
     }
 

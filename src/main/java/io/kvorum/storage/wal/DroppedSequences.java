@@ -4,6 +4,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 
 /**
  * The sequence numbers of appends that failed, kept so that a caller who asks later is not told that they are durable.
@@ -25,19 +26,19 @@ final class DroppedSequences {
         }
     }
 
-    /** Returns why the append with this sequence number failed, or null if it did not fail. */
-    RuntimeException why(long sequence) {
+    /** Returns why the append with this sequence number failed, if it did. */
+    Optional<RuntimeException> failureOf(long sequence) {
         if (sequence <= forgottenUpTo) {
-            return new KvorumException(
+            return Optional.of(new KvorumException(
                     FailureCode.OUTCOME_UNKNOWN,
                     "The write may or may not have been applied. The node no longer remembers the outcome because"
-                            + " too many later writes have failed");
+                            + " too many later writes have failed"));
         }
         for (Range range : ranges) {
             if (range.first() <= sequence && sequence <= range.last()) {
-                return range.why();
+                return Optional.of(range.why());
             }
         }
-        return null;
+        return Optional.empty();
     }
 }

@@ -118,24 +118,22 @@ public final class Wal {
         return nextSequence++;
     }
 
-    /**
-     * Calls back with null once the append is durable, or with the cause of its failure. Calls back immediately if the
-     * outcome is known.
-     */
-    public void whenDurable(long sequence, Consumer<Throwable> done) {
+    /** Runs one of the callbacks when the append is durable or has failed, at once if its outcome is known. */
+    public void whenDurable(long sequence, Runnable onDurable, Consumer<Throwable> onFailure) {
         Invariant.check(
                 sequence < nextSequence, "an earlier sequence number", () -> sequence + " before " + nextSequence);
         if (sequence <= settledSequence) {
-            done.accept(dropped.why(sequence));
+            dropped.failureOf(sequence).ifPresentOrElse(onFailure, onDurable);
             return;
         }
+        Batch.Waiter waiter = new Batch.Waiter(onDurable, onFailure);
         if (flying != null && sequence <= flying.lastSequence()) {
-            flying.await(done);
+            flying.await(waiter);
             return;
         }
         for (Batch batch : queued) {
             if (sequence <= batch.lastSequence()) {
-                batch.await(done);
+                batch.await(waiter);
                 return;
             }
         }
@@ -251,7 +249,7 @@ public final class Wal {
         }
         // Start the next batch first, so that the disk works while this batch's callbacks run.
         flush();
-        settle(batch, null);
+        acknowledge(batch);
         runIdleTasks();
     }
 
@@ -273,7 +271,7 @@ public final class Wal {
         List<Batch> batches = takePending(why);
         owner.dropped(cause);
         flush();
-        batches.forEach(batch -> settle(batch, why));
+        batches.forEach(batch -> failWaiters(batch, why));
         runIdleTasks();
     }
 
@@ -286,7 +284,7 @@ public final class Wal {
         KvorumException why = unknown(FatalCause.describe(cause) + ". The write may or may not have been applied");
         List<Batch> batches = takePending(why);
         owner.failed(cause);
-        batches.forEach(batch -> settle(batch, why));
+        batches.forEach(batch -> failWaiters(batch, why));
         List<Rotation> waiting = List.copyOf(rotations);
         rotations.clear();
         waiting.forEach(one -> one.failed().accept(cause));
@@ -310,10 +308,18 @@ public final class Wal {
         return batches;
     }
 
-    private void settle(Batch batch, KvorumException why) {
-        for (Consumer<Throwable> waiter : batch.waiters()) {
+    private void acknowledge(Batch batch) {
+        notifyWaiters(batch, waiter -> waiter.onDurable().run());
+    }
+
+    private void failWaiters(Batch batch, KvorumException why) {
+        notifyWaiters(batch, waiter -> waiter.onFailure().accept(why));
+    }
+
+    private void notifyWaiters(Batch batch, Consumer<Batch.Waiter> notification) {
+        for (Batch.Waiter waiter : batch.waiters()) {
             try {
-                waiter.accept(why);
+                notification.accept(waiter);
             } catch (RuntimeException e) {
                 // A bug in one callback must not keep the others waiting forever.
                 owner.callbackFailed(e);
