@@ -5,18 +5,24 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.text.ListFormat;
 import java.util.List;
 
-/** Validates an operator's confirmation of the members, as far as a node can check it. */
+/**
+ * The checks behind {@code kvorum cluster confirm}, with which an operator makes the current members the Paxos voters.
+ */
 final class Confirmation {
     private Confirmation() {}
 
+    /** Whether a new voter list must be founded. None is needed if the members are the voters and have their keys. */
+    static boolean isNeeded(StatusTally tally) {
+        return !tally.isUpToDate() || !tally.allHaveReceived();
+    }
+
     /**
-     * Whether a new voter list must be founded. None is needed if the members already are the voters and have their
-     * keys.
+     * Checks that the confirmation is safe, as far as this node can tell.
      *
      * @throws KvorumException if the members cannot become the voters, or a former voter outside the cluster is still
      *     running
      */
-    static boolean isNeeded(StatusTally tally, int n) {
+    static void validate(StatusTally tally, int n) {
         List<String> members = tally.own().members();
         String self = tally.own().voter().id();
         if (!members.contains(self)) {
@@ -36,9 +42,12 @@ final class Confirmation {
                             + (absent.size() == 1 ? " is" : " are") + " unavailable. "
                             + StallReason.startOrRemove(absent));
         }
-        if (tally.isUpToDate() && tally.allHaveReceived()) {
-            return false;
+        if (isNeeded(tally)) {
+            requireNoFormerVoterRunning(tally, members);
         }
+    }
+
+    private static void requireNoFormerVoterRunning(StatusTally tally, List<String> members) {
         List<String> outside = tally.reports().keySet().stream()
                 .filter(id -> !members.contains(id))
                 // Joining nodes report too, and have never been voters.
@@ -54,6 +63,5 @@ final class Confirmation {
                                     : " are still running. Shut them down for good, or add them")
                             + " back with \"kvorum cluster join\"");
         }
-        return true;
     }
 }

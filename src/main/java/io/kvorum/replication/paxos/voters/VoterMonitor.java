@@ -452,7 +452,8 @@ public final class VoterMonitor {
             }
             StatusTally tally = StatusTally.of(
                     report(), answers.stream().map(Future::result).toList());
-            return Confirmation.isNeeded(tally, host.n())
+            Confirmation.validate(tally, host.n());
+            return Confirmation.isNeeded(tally)
                     ? file.learn(tally.founding(true, host.topology(), host.entropy()))
                             .mapEmpty()
                     : Future.succeededFuture();

@@ -160,8 +160,9 @@ class StatusTallyTest {
     void a_joining_node_stops_neither_a_founding_nor_a_confirmation() {
         assertThat(tally("a", 0, whole("a", VoterLists.NONE), whole("x", abc)).mayFound(1))
                 .isTrue();
-        assertThat(Confirmation.isNeeded(tally("ab", 1, whole("a", abc), whole("b", abc), whole("x", abc)), 3))
-                .isTrue();
+        StatusTally withJoiner = tally("ab", 1, whole("a", abc), whole("b", abc), whole("x", abc));
+        Confirmation.validate(withJoiner, 3);
+        assertThat(Confirmation.isNeeded(withJoiner)).isTrue();
     }
 
     @Test
