@@ -15,13 +15,17 @@ import io.vertx.core.Promise;
 /**
  * A read repair that holds back the read's response until enough replicas have the value that the read will return.
  * Replicas that the read found stale are sent the merged record. Replicas that respond only after the read's quorum was
- * met count if they already hold the merged record, and are sent it otherwise.
+ * reached count if they already hold the merged record, and are sent it otherwise.
  */
 final class BlockingRepair {
     private final ReadRepair repair;
     private final RepairPlan plan;
     private final ConflictPolicy policy;
+
+    /** Counts the replicas that are known to have the merged record. */
     private final WriteTally holders;
+
+    /** Completes when the holders form a write quorum. */
     private final Promise<Void> held = Promise.promise();
     private boolean metPromise;
     private boolean isRefused;
@@ -47,7 +51,7 @@ final class BlockingRepair {
     }
 
     /**
-     * Counts a replica that responded after the read's quorum was met. The record is null if the replica does not know
+     * Counts a replica that responded after the read's quorum was reached. The record is null if the replica does not know
      * the key.
      */
     void answered(String node, Record recordOrNull) {

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 /** The coordinator of Dynamo: turns a client's request into calls to the key's replicas, and their responses into one. */
 public final class Coordinator {
     /**
-     * The shortest deadline whose expiry says something about the cluster. A healthy disk or processor can take this long
+     * The shortest deadline whose expiry says something about the cluster. A healthy disk or CPU can take this long
      * now and then, so a request with less time counts as refused, not as a missed quorum.
      */
     public static final long MIN_MILLIS = 100;
@@ -38,7 +38,7 @@ public final class Coordinator {
         this(settings, ports, layout, hints, paxos, largeReads, new Forwarder(ports, () -> false, false, () -> 0));
     }
 
-    /** Creates a coordinator, which asks {@code layout} for the layout in force at each request. */
+    /** Creates a coordinator, which asks {@code layout} for the current layout at each request. */
     public Coordinator(
             ReplicationSettings settings,
             ReplicationPorts ports,
@@ -73,8 +73,8 @@ public final class Coordinator {
     }
 
     /**
-     * Reads a key for a watch. Whatever R and the mode of read repair are, the result has every acknowledged write, and no later read of
-     * this kind shows anything older.
+     * Reads a key for a watch. Regardless of R and the read repair mode, the result includes every acknowledged write,
+     * and no later monotonic read returns an older state.
      */
     public Future<ReadAnswer> readMonotonically(String key, ReplicaObserver observer) {
         return guarded(() -> reads.readMonotonically(key, observer));
@@ -99,19 +99,18 @@ public final class Coordinator {
         }
     }
 
+    /** Runs a request, and reports its result to the listener. */
     private <T> Future<T> ended(Kind kind, long deadlineNanos, Waits waits, Supplier<Future<T>> work) {
         boolean hurried = ports.millisUntil(deadlineNanos) < MIN_MILLIS;
         return guarded(work).onComplete(done -> {
             waits.end();
+            Result result = done.succeeded() ? Result.MET : resultOf(done.cause());
             boolean tooShort = done.failed() && hurried && ports.millisUntil(deadlineNanos) == 0;
-            ports.listener().requestEnded(kind, tooShort ? Result.REFUSED : resultOf(done.cause()));
+            ports.listener().requestEnded(kind, tooShort ? Result.REFUSED : result);
         });
     }
 
     private static Result resultOf(Throwable failure) {
-        if (failure == null) {
-            return Result.MET;
-        }
         if (!(failure instanceof KvorumException known) || known.code().outcome() == Outcome.UNKNOWN) {
             return Result.UNKNOWN;
         }

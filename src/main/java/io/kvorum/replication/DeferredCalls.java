@@ -24,11 +24,14 @@ final class DeferredCalls {
     private final Scheduler scheduler;
     private final int busy;
     private final long maxWaitMillis;
+
+    /** The deferred items by replica. Each entry has at least one item and a running timer. */
     private final Map<String, Waiting> waiting = new HashMap<>();
 
     /** The replicas that get a call in this turn of the event loop. */
     private final Set<String> called = new HashSet<>();
 
+    /** The number of client requests in flight. */
     private int requests;
 
     /**
@@ -85,7 +88,7 @@ final class DeferredCalls {
         }
     }
 
-    /** Notes that a node gets a call in this turn of the event loop, and says whether that is news. */
+    /** Records that a node gets a call in this turn of the event loop. Returns false if it was already marked. */
     boolean markCalled(String node) {
         if (called.isEmpty()) {
             scheduler.after(0, called::clear);
@@ -108,6 +111,7 @@ final class DeferredCalls {
         }
     }
 
+    /** Ranks a node by how many deferred items a call would carry. A node that is called anyway ranks highest. */
     private int sharers(String node) {
         if (isCalled(node)) {
             return Integer.MAX_VALUE;

@@ -25,22 +25,26 @@ import java.util.function.LongSupplier;
 
 /**
  * Forwards a write to other nodes, one after the other until one coordinates it. If a node stops responding, the write
- * may or may not have been applied, and only an id makes a repeat safe:
+ * may or may not have been applied, and only an id makes a retry safe:
  *
  * <ul>
- *   <li>This node gives an id to a write that has none, and acts as its client. It repeats at most once at each replica,
- *       and only while another replica responds, so repeats add nothing to an overload of all nodes.
- *   <li>If the write came with an id, its client is told at once that the outcome is unknown, and repeats it. Only a
- *       replica, which forwards a write merely to avoid contention, repeats such a write itself.
+ *   <li>This node gives an id to a write that has none, and acts as its client. It retries at most once at each replica,
+ *       and only while another replica responds, so retries add nothing to an overload of all nodes.
+ *   <li>If the write came with an id, its client is told at once that the outcome is unknown, and retries it. Only a
+ *       replica, which forwards a write merely to avoid contention, retries such a write itself.
  *   <li>While some member is too old for ids, the write waits for its deadline.
  * </ul>
  *
  * <p>Used on one loop.
  */
 public final class Forwarder {
+    /** An attempt's timestamp window allows for this many typical round trips. */
     private static final int ROUND_TRIPS_IN_WINDOW = 4;
+
+    /** Each sample moves the smoothed round-trip time by an eighth of the difference. */
     private static final int SMOOTHING = 8;
-    /** 8 Mbit/s. The window has to stay open while a large value crosses a slow line between nodes. */
+
+    /** The lowest assumed bandwidth, 8 Mbit/s. The window must stay open while a large value crosses a slow link. */
     private static final int MIN_BYTES_PER_MILLI = 1_000;
 
     private final ReplicationPorts ports;
@@ -48,13 +52,15 @@ public final class Forwarder {
     private final boolean retryWrites;
     private final WriteIds ids;
     private final PeerSuspicion suspicion;
+
+    /** The moving average of the round-trip times of successful forwards. */
     private long typicalNanos;
 
     /**
      * Creates the forwarder of one loop.
      *
-     * @param canGiveIds whether all members know write ids at present
-     * @param retryWrites whether plain writes are repeated too. Unlike those that need Paxos, they can then apply twice
+     * @param canGiveIds whether all members currently support write ids
+     * @param retryWrites whether plain writes are retried too. Unlike those that need Paxos, they can then apply twice
      */
     public Forwarder(ReplicationPorts ports, BooleanSupplier canGiveIds, boolean retryWrites, LongSupplier random) {
         this.ports = ports;
@@ -67,14 +73,14 @@ public final class Forwarder {
     /**
      * Forwards a write that this node cannot coordinate.
      *
-     * @param nodes in the order in which they are tried
+     * @param nodes the candidates, in the order in which they are tried
      * @param refusal why this node could not take the write itself; null if it is not a replica
      */
     Future<WriteAnswer> forward(WriteRequest request, List<String> nodes, Throwable refusal) {
         return new Call(request, nodes, Optional.empty(), refusal).start();
     }
 
-    /** Forwards a write that needs Paxos to these nodes, which may be none, and then runs it {@code here} as the last resort. */
+    /** Forwards a write that needs Paxos to these nodes, which may be none, and runs it locally as a last resort. */
     public Future<WriteAnswer> forwardOrRun(
             WriteRequest request, List<String> nodes, Function<WriteRequest, Future<WriteAnswer>> here) {
         return new Call(request, nodes, Optional.of(here), null).start();
@@ -83,19 +89,24 @@ public final class Forwarder {
     /** The attempts of one write. */
     private final class Call {
         private final WriteRequest request;
-        /** The first node is the one that has the latest attempt. */
+
+        /** The remaining candidates. The current attempt goes to the first one. */
         private final Deque<String> nodes;
-        /** Null unless this node acts as the write's client. */
+
+        /** The write's id and retry state if this node acts as its client; otherwise null. */
         private final RetryableWrite own;
 
         private final boolean needsPaxos;
+
+        /** The time that the request had left when forwarding began. */
         private final long timeoutMillis;
         private final Promise<WriteAnswer> answer = Promise.promise();
         /** Runs the write on this node once no other is left. */
         private Optional<Function<WriteRequest, Future<WriteAnswer>>> here;
-        /** Whether the client's attempt may have been applied, so that what this node sends now is a repeat of it. */
+        /** Whether the client's attempt may have been applied, so that what this node sends now is a retry of it. */
         private boolean repeatsClientsAttempt;
 
+        /** Why the previous candidate, or this node, did not complete the write; null before the first failure. */
         private Throwable last;
 
         Call(
@@ -195,14 +206,17 @@ public final class Forwarder {
             ports.listener().forwarded(node);
             Future<WriteAnswer> call = ports.replicas().forward(node, attempt);
             boolean mayLeave = attempt.options().says(RequestFields.ID);
-            return (mayLeave ? unlessSilent(node, call) : call).andThen((written, failure) -> {
-                if (failure == null) {
+            return (mayLeave ? unlessSilent(node, call) : call).andThen(result -> {
+                if (result.succeeded()) {
                     typicalNanos += (ports.clock().nanoTime() - sentNanos - typicalNanos) / SMOOTHING;
                 }
             });
         }
 
-        /** A replica also leaves a node that says it is sick, because it can run the write itself. */
+        /**
+         * Waits for a forwarded write, but abandons an unresponsive node if there is another candidate. A replica also
+         * abandons a node that reports itself sick, because it can run the write locally.
+         */
         private Future<WriteAnswer> unlessSilent(String node, Future<WriteAnswer> call) {
             BooleanSupplier isLost = () -> suspicion.isSilent(node)
                     || (here.isPresent() && ports.replicas().isSick(node));
@@ -227,7 +241,7 @@ public final class Forwarder {
 
         private void failed(Throwable failure) {
             Next verdict = judge(failure);
-            // A refusal of this node's own id must not become the answer, because it would blame the client's clock.
+            // A refusal of this node's own id must not reach the client, because it would blame the client's clock.
             if (verdict != Next.RESEND) {
                 last = failure;
             }
@@ -256,6 +270,7 @@ public final class Forwarder {
                     && (leftMillis < Coordinator.MIN_MILLIS || ReplicaFailures.is(failure, FailureCode.OVERLOADED));
         }
 
+        /** Records a failed attempt in the retry state, and returns what to do next. */
         private Next judge(Throwable failure) {
             if (!(failure instanceof KvorumException known)) {
                 return Next.FAIL;
@@ -264,7 +279,7 @@ public final class Forwarder {
             if (own != null) {
                 return own.failed(known.code(), isRepeatable);
             }
-            // A plain write must not be repeated within its window, which only its client can renew.
+            // A plain write must not be retried within its window, which only its client can renew.
             boolean hasReceipt = request.options().says(RequestFields.ID) && request.needsPaxos();
             if (known.code() == FailureCode.OUTCOME_UNKNOWN && here.isPresent() && hasReceipt && isRepeatable) {
                 repeatsClientsAttempt = true;

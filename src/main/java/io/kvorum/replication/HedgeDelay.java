@@ -34,7 +34,7 @@ final class HedgeDelay {
 
     /**
      * Response times are counted in a logarithmic histogram, indexed by the leading bits of their float representation:
-     * sixteen steps per doubling, from an eighth of a millisecond to an hour. Sorting the times repeatedly cost as much
+     * sixteen buckets per doubling, from an eighth of a millisecond to an hour. Sorting the times repeatedly cost as much
      * as all other processing of a response.
      */
     private static final int STEP_SHIFT = 19;
@@ -43,10 +43,20 @@ final class HedgeDelay {
     private static final int STEPS = 25 * 16;
 
     private final long maxMillis;
+
+    /** A ring buffer with the histogram bucket of each recent sample. */
     private final short[] recentSteps = new short[REMEMBERED];
+
+    /** The histogram: how many samples in the ring buffer fall into each bucket. */
     private final short[] counts = new short[STEPS];
+
+    /** The consecutive late responses of each replica. A timely response removes the entry. */
     private final Map<String, Integer> lateInARow = new HashMap<>();
+
+    /** The total number of samples, which also gives the next position in the ring buffer. */
     private long answers;
+
+    /** The current hedge delay; {@link Long#MAX_VALUE} until there are enough samples. */
     private long patienceMillis = Long.MAX_VALUE;
 
     /**
@@ -105,7 +115,7 @@ final class HedgeDelay {
         while (counts[step] <= slower) {
             slower -= counts[step--];
         }
-        // The lower bound of the next step is greater than every time in this step.
+        // The lower bound of the next bucket is greater than every time in this bucket.
         long usual = (long) Float.intBitsToFloat((FIRST_STEP + step + 1) << STEP_SHIFT);
         long millis = TimeUnit.NANOSECONDS.toMillis(GENEROSITY * usual) + 1;
         patienceMillis = Math.max(MIN_MILLIS, Math.min(maxMillis, millis));

@@ -20,6 +20,8 @@ public final class LargeReads {
 
     private final LongSupplier limit;
     private final ArrayDeque<Turn> waiting = new ArrayDeque<>();
+
+    /** The bytes that admitted reads have reserved and not yet released. */
     private long taken;
     /** The queue's length for metrics scrapes, because other threads must not touch the queue itself. */
     private volatile int shownWaiting;
@@ -59,7 +61,7 @@ public final class LargeReads {
         return last;
     }
 
-    /** Removes a read that gave up waiting. Its turn never comes, and it no longer blocks other reads. */
+    /** Removes a read that gave up waiting. It is never admitted, and it no longer blocks other reads. */
     public void forget(Turn turn) {
         waiting.removeFirstOccurrence(turn);
         letIn();

@@ -24,6 +24,8 @@ import java.util.Map;
  */
 final class MovedReplicas {
     private final WriteRequest request;
+
+    /** The write's result under the earlier layout. */
     private final WriteAnswer met;
     private final Record record;
     private final QuorumSpec spec;
@@ -34,6 +36,7 @@ final class MovedReplicas {
     private final Hints hints;
     private final Promise<WriteAnswer> answer = Promise.promise();
 
+    /** Whether a replica refused the record because the key has a Paxos promise. */
     private boolean reserved;
 
     /**
@@ -72,7 +75,7 @@ final class MovedReplicas {
         long until = ports.nanosIn(settings.peerTimeoutMillis());
         decide();
         for (String node : tally.pending()) {
-            ports.replicas().store(node, record, until).onComplete(done -> stored(node, done.cause()));
+            ports.replicas().store(node, record, until).onComplete(stored -> onAck(node), failure -> onFailure(node, failure));
         }
         return answer.future().onComplete(ended -> deadline.cancel());
     }
@@ -82,15 +85,16 @@ final class MovedReplicas {
         return reserved && !request.isRewrite();
     }
 
-    private void stored(String node, Throwable failure) {
-        if (failure == null) {
-            tally.acked(node);
-        } else {
-            tally.failed(node);
-            reserved |= ReplicaFailures.isReserved(failure);
-            if (ReplicaFailures.isForLater(failure)) {
-                hints.add(node, record);
-            }
+    private void onAck(String node) {
+        tally.acked(node);
+        decide();
+    }
+
+    private void onFailure(String node, Throwable failure) {
+        tally.failed(node);
+        reserved |= ReplicaFailures.isReserved(failure);
+        if (ReplicaFailures.isForLater(failure)) {
+            hints.add(node, record);
         }
         decide();
     }

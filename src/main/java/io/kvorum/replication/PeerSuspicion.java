@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Decides when a request stops waiting for another node. A repeat elsewhere competes with that node's rounds, so a
+ * Decides when a request stops waiting for another node. A retry elsewhere competes with that node's rounds, so a
  * single suspicion is not enough: after a pause of this node, every peer looks unresponsive until its responses have
  * been read. Used on a coordinator's loop.
  */
@@ -20,13 +20,18 @@ public final class PeerSuspicion {
     private static final long CONFIRM_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
 
     private final ReplicationPorts ports;
+
+    /** When each node was first suspected. A check that finds the node responsive or down removes its entry. */
     private final Map<String, Long> suspectedSinceNanos = new HashMap<>();
 
     public PeerSuspicion(ReplicationPorts ports) {
         this.ports = ports;
     }
 
-    /** Whether the node is down, or has been suspected at every check for a while. */
+    /**
+     * Samples the failure detector and records the result. Returns true if the node is down, or has been suspected at
+     * every check for {@link #CONFIRM_NANOS}.
+     */
     public boolean isSilent(String node) {
         boolean down = !ports.replicas().isUp(node);
         if (down || !ports.replicas().suspects(node)) {

@@ -22,12 +22,12 @@ import io.vertx.core.Promise;
 import java.util.Objects;
 
 /**
- * Prepares a <em>repeat</em> of a plain write, that is, a later attempt of a write with an id, so that the repeat
+ * Prepares a <em>retry</em> of a plain write, that is, a later attempt of a write with an id, so that the retry
  * cannot resurrect a value that a Paxos round has removed.
  *
- * <p>The repeat first chooses its timestamp. A majority of the replicas then durably records that it will promise no
- * ballot up to that timestamp. A replica that already has a promise refuses, and the repeat runs as a Paxos round.
- * Otherwise no round has had a majority yet, and every later round wins over the repeat. A read alone would not
+ * <p>The retry first chooses its timestamp. A majority of the replicas then durably records that it will promise no
+ * ballot up to that timestamp. A replica that already has a promise refuses, and the retry runs as a Paxos round.
+ * Otherwise no round has had a majority yet, and every later round wins over the retry. A read alone would not
  * suffice: a take could remove the first attempt's value just after the read, with an earlier timestamp.
  */
 final class PlainRepeat {
@@ -63,6 +63,7 @@ final class PlainRepeat {
                 });
     }
 
+    /** Chooses a timestamp above all that this replica and the client have seen, and starts the window there. */
     private Window restOfWindow(WriteRequest request, Versioned own) {
         Window window = request.attempt().window();
         long nowMillis = ports.clock().fastestMillis();
@@ -83,6 +84,7 @@ final class PlainRepeat {
         return new Window(chosen, window.to());
     }
 
+    /** Has a majority durably record that it will promise no ballot up to the timestamp. */
     private Future<Void> barRounds(WriteRequest request, HybridTimestamp timestamp, Quorum majority) {
         Record barrier = Record.of(request.key(), Versioned.barringRoundsUpTo(timestamp));
         WriteTally tally = new WriteTally(majority);
@@ -120,7 +122,7 @@ final class PlainRepeat {
     }
 
     /**
-     * Whether the store returned a later write instead of the prepared repeat. That later write then goes to the
+     * Whether the store returned a later write instead of the prepared retry. That later write then goes to the
      * replicas in its place.
      */
     static boolean isReplacedBy(WriteRequest request, Sibling stored) {
@@ -131,7 +133,7 @@ final class PlainRepeat {
     }
 
     /**
-     * The response for the client. A repeat that a later write replaced is reported as written and immediately
+     * The response for the client. A retry that a later write replaced is reported as written and immediately
      * overwritten.
      */
     WriteAnswer answer(WriteRequest request, WriteAnswer met) {

@@ -22,12 +22,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Coordinates one quorum read. R replicas are asked, plus one more for each replica that fails or takes longer than
- * usual. The client gets its response as soon as R replicas have responded. The remaining replicas are asked afterward,
- * so that read repair reaches every replica of the key and not only those that were asked first.
+ * Coordinates one quorum read. R replicas are contacted, plus one more for each replica that fails or takes longer than
+ * usual. The client gets its response as soon as R replicas have responded. The remaining replicas are contacted afterward,
+ * so that read repair reaches every replica of the key and not only those that were contacted first.
  */
 final class ReadCoordination {
     private final ReadRequest request;
+
+    /** The key's replicas in the order in which they are contacted. This node is first if it is one of them. */
     private final List<String> order;
     private final Quorum quorum;
     private final int required;
@@ -35,32 +37,50 @@ final class ReadCoordination {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final Shared shared;
+
+    /** The machine's time when the read began, which limits how late it may repair; see {@link ReadRepair#ofRead}. */
     private final long beganMillis;
     private final ReadTally tally;
     private final Promise<ReadAnswer> answer = Promise.promise();
+
+    /** The read's only timer, set for the next hedge or for the deadline, whichever comes first. */
     private Scheduler.Cancellable alarm = () -> {};
+
+    /** The number of replicas contacted so far, which are a prefix of {@link #order}. */
     private int asked;
-    /** How many of the asked replicas have been checked for lateness. Each is checked once per read. */
+
+    /** The number of replicas that have been checked for lateness, each only once. Never exceeds {@link #asked}. */
     private int judged;
 
+    /** The number of contacted replicas that have neither responded nor failed, including deferred fetches. */
     private int outstanding;
+
+    /**
+     * Whether the read has reached its quorum, failed, or yielded to Paxos. It is never reset. The client's response
+     * may still be waiting for a blocking repair.
+     */
     private boolean decided;
+
+    /** Whether the final check for stale replicas has run. It runs once, after the last response of a decided read. */
     private boolean repaired;
-    /** Whether many other reads were in flight when the first replicas were asked. */
+    /** Whether many other reads were in flight when the first replicas were contacted. */
     private boolean crowded;
 
+    /** The repair that delays the response; null before the quorum is reached, or if the read needs none. */
     private BlockingRepair blocking;
-    /** Null except for a monotonic read. */
+
+    /** Receives each replica's response in a monotonic read; null in any other read. */
     private ReplicaObserver observer;
     /** Whether the read ends immediately if a Paxos round wrote this node's own record. */
     private BooleanSupplier yieldsToRounds = () -> false;
-    /**
-     * The failure of the local replica. It is reported separately, because it is more informative than that peers are
-     * down.
-     */
+
+    /** The local replica's failure, if any. It is reported separately, because a peer's later failure would hide it. */
     private Throwable ownFailure;
 
+    /** The most recent failure of a peer or of the blocking repair, if any. */
     private Throwable lastFailure;
+
+    /** The local record. Its digest lets peers with the same record respond without sending it. */
     private Replicas.Look own = Replicas.Look.UNKNOWN;
     /** The bytes that this read has reserved in {@link LargeReads}. */
     private long taken;
@@ -151,6 +171,7 @@ final class ReadCoordination {
                 .onComplete(look -> guarded(() -> looked(look)), failure -> guarded(this::ask));
     }
 
+    /** Continues after the local lookup. If the record is large, the read first waits for memory. */
     private void looked(Replicas.Look look) {
         own = look;
         if (isWrittenByRound(look.record()) && yieldsToRounds.getAsBoolean()) {
@@ -182,13 +203,14 @@ final class ReadCoordination {
         return settings.needsPaxos(state) && state.promised().equals(state.maxTimestamp());
     }
 
+    /** Contacts the first R replicas, and starts the timer. */
     private void ask() {
         if (decided) {
             return;
         }
         request.waits().waitFor(Waits.Cause.PEER);
         crowded = shared.deferred().isBusy();
-        // Moves are rare and short, so during a move all replicas are asked rather than the fewest that meet both
+        // Moves are rare and short, so during a move all replicas are contacted rather than the fewest that reach both
         // quorums.
         int first = quorum.isJoint() ? order.size() : required;
         for (int i = 0; i < first && !decided; i++) {
@@ -235,6 +257,7 @@ final class ReadCoordination {
         }
     }
 
+    /** Contacts the next replica, if any is left. A busy coordinator defers fetches that only serve read repair. */
     private void askNext() {
         if (asked == order.size()) {
             return;
@@ -255,7 +278,7 @@ final class ReadCoordination {
     }
 
     private void fetch(String node) {
-        // The call gets the peer timeout, not the client's deadline: an impatient client says nothing about the peer's
+        // The call gets the peer timeout, not the client's deadline: a client's short timeout says nothing about the peer's
         // health.
         long since = ports.clock().nanoTime();
         long until = since + TimeUnit.MILLISECONDS.toNanos(settings.peerTimeoutMillis());
@@ -295,7 +318,7 @@ final class ReadCoordination {
         if (blocking != null) {
             blocking.answered(node, record);
         } else if (!decided && tally.verdict() == Verdict.MET) {
-            met();
+            onQuorumReached();
         }
         repairOnceAllAnswered();
     }
@@ -333,7 +356,8 @@ final class ReadCoordination {
         }
     }
 
-    private void met() {
+    /** Responds to the client, after a blocking repair if one is needed, and contacts the remaining replicas. */
+    private void onQuorumReached() {
         decided = true;
         QuorumSpec spec = layout.spec();
         boolean strict = QuorumSpec.isStrict(spec.n(), spec.w(), required);
@@ -347,34 +371,37 @@ final class ReadCoordination {
                 && shared.repair().isWorthwhile(tally.mergedRecord())) {
             RepairPlan plan = tally.repairPlan();
 
-            int holders = Math.min(spec.w(), quorum.replicas().size());
-            Quorum next = quorum.isJoint()
-                    ? new Quorum(
-                            quorum.next().replicas(),
-                            Math.min(
-                                    layout.next().spec().w(),
-                                    quorum.next().replicas().size()))
-                    : null;
+            Quorum holders = repairQuorum();
             blocking = new BlockingRepair(
                     shared.repair().ofRead(request.deadlineNanos(), beganMillis),
                     plan,
-                    new Quorum(quorum.replicas(), holders, next),
+                    holders,
                     settings.policy());
             tally.failedNodes().forEach(blocking::failed);
             blocking.start().onComplete(held -> complete(met), failure -> {
                 lastFailure = failure;
-                fail("The read failed because read repair could not update enough replicas (" + holders + " required)");
+                fail("The read failed because read repair could not update enough replicas (" + holders.required() + " required)");
             });
         } else {
             complete(met);
         }
         // Count one extra call, so that immediate responses do not start the repair before all replicas have been
-        // asked.
+        // contacted.
         outstanding++;
         while (asked < order.size()) {
             askNext();
         }
         outstanding--;
+    }
+
+    /** The quorum that a blocking repair must reach: W replicas in each layout, or all of them if there are fewer. */
+    private Quorum repairQuorum() {
+        Quorum next = null;
+        if (quorum.isJoint()) {
+            List<String> nextReplicas = quorum.next().replicas();
+            next = new Quorum(nextReplicas, Math.min(layout.next().spec().w(), nextReplicas.size()));
+        }
+        return new Quorum(quorum.replicas(), Math.min(layout.spec().w(), quorum.replicas().size()), next);
     }
 
     private void repairOnceAllAnswered() {

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 /**
- * The {@link Coordinator}'s routing of reads and lists: which nodes to ask, when to ask again, and when to leave a key
+ * The {@link Coordinator}'s routing of reads and lists: which nodes to contact, when to retry, and when to leave a key
  * to Paxos.
  */
 final class ReadPath {
@@ -96,7 +96,7 @@ final class ReadPath {
     }
 
     /**
-     * Does a quorum read, and repeats it if the key's replicas change meanwhile.
+     * Does a quorum read, and retries it if the key's replicas change meanwhile.
      *
      * @param heedsPromises whether a key that turns out to be reserved is read linearizably
      * @param observer null except for a monotonic read
@@ -108,23 +108,24 @@ final class ReadPath {
                 observer == null ? Layout.required(request.r(), QuorumSpec::r) : QuorumSpec::monotonicR;
         Quorum quorum = RequestChecks.quorum(asOf, request.key(), required, FailureCode.READ_QUORUM_UNAVAILABLE);
         checks.requireTime(request.deadlineNanos());
-        List<String> order = askingOrder(quorum.nodes(), reads.hedgeDelay());
+        List<String> order = contactOrder(quorum.nodes(), reads.hedgeDelay());
         ReadCoordination read = new ReadCoordination(request, order, quorum, asOf, settings, ports, reads)
                 .monotonic(observer)
                 .yieldingToRounds(() -> heedsPromises && observer == null && canSkipReplicas(request, quorum));
-        return read.start().transform((answer, failure) -> {
-            if (failure != null && read.isOvertakenByRound() && !ports.isOver(request.deadlineNanos())) {
+        return read.start().transform(result -> {
+            if (result.failed() && read.isOvertakenByRound() && !ports.isOver(request.deadlineNanos())) {
                 return readReserved(request);
             }
-            if (failure != null && checks.mayRetry(asOf, request.deadlineNanos())) {
+            if (result.failed() && checks.mayRetry(asOf, request.deadlineNanos())) {
                 return readFromReplicas(request, heedsPromises, observer);
             }
-            if (failure != null) {
+            if (result.failed()) {
                 return read.needsRepairByMember()
-                        ? repairByMember(request, quorum, failure)
+                        ? repairByMember(request, quorum, result.cause())
                                 .compose(repaired -> readFromReplicas(request, heedsPromises, observer))
-                        : Future.failedFuture(failure);
+                        : Future.failedFuture(result.cause());
             }
+            ReadAnswer answer = result.result();
             if (heedsPromises && settings.needsPaxos(answer.versioned())) {
                 return readReserved(request);
             }
@@ -156,7 +157,7 @@ final class ReadPath {
      * @param failure the read's failure, which stands unless the repair succeeds in time for another attempt
      */
     private Future<Void> repairByMember(ReadRequest request, Quorum quorum, Throwable failure) {
-        String member = askingOrder(quorum.replicas(), reads.hedgeDelay()).get(0);
+        String member = contactOrder(quorum.replicas(), reads.hedgeDelay()).get(0);
         return ports.replicas()
                 .repair(member, request.key(), request.deadlineNanos())
                 .transform(repaired -> repaired.succeeded() && !ports.isOver(request.deadlineNanos())
@@ -172,7 +173,7 @@ final class ReadPath {
                         settings,
                         ports,
                         new ListCoordination.Cluster(
-                                layout, asOf -> askingOrder(asOf.nodes(), lists.hedgeDelay()), this::readFromReplicas),
+                                layout, asOf -> contactOrder(asOf.nodes(), lists.hedgeDelay()), this::readFromReplicas),
                         lists)
                 .start();
     }
@@ -182,10 +183,10 @@ final class ReadPath {
     }
 
     /**
-     * Orders nodes for asking: this node first because it responds soonest, then healthy peers, slow peers, and peers
+     * Orders the nodes to contact: this node first because it responds soonest, then healthy peers, slow peers, and peers
      * known to be down.
      */
-    private List<String> askingOrder(List<String> nodes, HedgeDelay hedgeDelay) {
+    private List<String> contactOrder(List<String> nodes, HedgeDelay hedgeDelay) {
         List<String> order = new ArrayList<>(nodes.size());
         List<String> slow = new ArrayList<>(0);
         List<String> down = new ArrayList<>(0);

@@ -12,6 +12,8 @@ import java.util.function.BooleanSupplier;
 public final class ReadRepair {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
+
+    /** Whether the read is so old that its record could resurrect a purged key; see {@link #ofRead}. */
     private final BooleanSupplier isTooLate;
 
     public ReadRepair(ReplicationSettings settings, ReplicationPorts ports) {
@@ -26,7 +28,7 @@ public final class ReadRepair {
 
     /**
      * The repair for a client's read, which sends nothing long after the read's deadline. Purges do not ask a coordinator
-     * that is no replica, so the key may have been deleted and purged while this node was frozen.
+     * that is not a replica, so the key may have been deleted and purged while this node was frozen.
      *
      * @param beganMillis {@link io.kvorum.port.Clock#machineMillis} when the read began. The monotonic clock can stand
      *     still while a machine is suspended

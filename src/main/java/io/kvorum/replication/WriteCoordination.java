@@ -20,6 +20,7 @@ import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Coordinates one plain write. The local storage assigns its dot, the record goes to all replicas, and their
@@ -27,6 +28,8 @@ import java.util.Map;
  */
 final class WriteCoordination {
     private final WriteRequest request;
+
+    /** All nodes that get the write, including this one. During a move they span both layouts. */
     private final List<String> replicas;
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
@@ -36,16 +39,29 @@ final class WriteCoordination {
     private final int required;
     private final Quorum quorum;
     private final QuorumSpec spec;
+
+    /** The client's response. Replica results that arrive after it has completed can still add hints. */
     private final Promise<WriteAnswer> answer = Promise.promise();
+
+    /** The timer that fails the write at its deadline. It starts once the write has been minted. */
     private Scheduler.Cancellable deadline = () -> {};
+
+    /** The replicas that missed the write and have no hint yet; see {@link #addHints}. */
     private final List<String> missedBy = new ArrayList<>(0);
 
     /** The replicas whose copies were deferred. */
     private List<String> spare = List.of();
 
+    /** The write as the local storage created it; null until then. Nothing is sent before it is set. */
     private Minted minted;
+
+    /** Whether a replica may have the write despite reporting a failure. If so, the write cannot fail definitely. */
     private boolean maybeApplied;
+
+    /** Whether a replica refused the write because the key has a Paxos promise. Implies {@link #maybeApplied}. */
     private boolean reserved;
+
+    /** The most recent failure of a replica, if any. Once it is set, no further copies are deferred. */
     private KvorumException lastFailure;
 
     WriteCoordination(
@@ -78,12 +94,12 @@ final class WriteCoordination {
 
     /**
      * The write as it was sent, if a replica refused it because the key is reserved and a Paxos round may complete it;
-     * otherwise null. Paxos never completes a TTL change, because that would restore the value that the change read.
+     * otherwise empty. Paxos never completes a TTL change, because that would restore the value that the change read.
      */
-    Sibling leftToPaxos() {
+    Optional<Sibling> leftToPaxos() {
         return reserved && !request.isRewrite()
-                ? minted.record().versioned().last()
-                : null;
+                ? Optional.ofNullable(minted.record().versioned().last())
+                : Optional.empty();
     }
 
     private void fanOut(Minted written) {
@@ -95,8 +111,12 @@ final class WriteCoordination {
                 written.durable()
                         .onComplete(done -> guarded(() -> {
                             request.waits().waitFor(Waits.Cause.PEER);
-                            maybeApplied |= done.failed() && mayTravelWithOthers();
-                            ended(node, done.cause());
+                            if (done.succeeded()) {
+                                onAck(node);
+                            } else {
+                                maybeApplied |= mayTravelWithOthers();
+                                onFailure(node, done.cause());
+                            }
                         }));
             } else {
                 send(node);
@@ -127,18 +147,28 @@ final class WriteCoordination {
     private Future<Void> store(String node, long until) {
         return ports.replicas()
                 .store(node, minted.record(), until)
-                .onComplete(done -> guarded(() -> ended(node, done.cause())));
+                .onComplete(stored -> guarded(() -> onAck(node)), failure -> guarded(() -> onFailure(node, failure)));
     }
 
-    /** Handles one replica's result. If the local disk was full, this node gets a hint like any other replica. */
-    private void ended(String node, Throwable failure) {
-        if (failure != null && ReplicaFailures.isForLater(failure)) {
+    private void onAck(String node) {
+        tally.acked(node);
+        decide();
+    }
+
+    /** Counts a replica's failure. If the local disk was full, this node gets a hint like any other replica. */
+    private void onFailure(String node, Throwable failure) {
+        if (ReplicaFailures.isForLater(failure)) {
             missedBy.add(node);
         }
-        count(node, failure);
-        if (failure != null) {
-            copies.hurry(spare);
-        }
+        tally.failed(node);
+        lastFailure = failure instanceof KvorumException known
+                ? known
+                : new KvorumException(FailureCode.OUTCOME_UNKNOWN, String.valueOf(failure));
+        // A replica with a promise for the key may keep the record, although it does not acknowledge the write.
+        reserved |= ReplicaFailures.isReserved(failure);
+        maybeApplied |= reserved || lastFailure.code().outcome() == Outcome.UNKNOWN;
+        decide();
+        copies.hurry(spare);
     }
 
     /**
@@ -153,19 +183,8 @@ final class WriteCoordination {
         }
     }
 
-    private void count(String node, Throwable failure) {
-        if (failure == null) {
-            tally.acked(node);
-        } else {
-            tally.failed(node);
-            lastFailure = failure instanceof KvorumException known
-                    ? known
-                    : new KvorumException(FailureCode.OUTCOME_UNKNOWN, String.valueOf(failure));
-            // A replica with a promise for the key may keep the record as a copy, although it does not acknowledge the
-            // write.
-            reserved |= ReplicaFailures.isReserved(failure);
-            maybeApplied |= reserved || lastFailure.code().outcome() == Outcome.UNKNOWN;
-        }
+    /** Adds the hints that are due, and completes the write if the tally has a verdict. */
+    private void decide() {
         if (maybeApplied || !tally.ackedBy().isEmpty()) {
             addHints();
         }
@@ -214,6 +233,7 @@ final class WriteCoordination {
         fail("Timed out waiting for replicas to acknowledge the write");
     }
 
+    /** Fails the write: definitely if no replica can have it, and otherwise with an unknown outcome. */
     private void fail(String reason) {
         deadline.cancel();
         if (answer.future().isComplete()) {

@@ -49,8 +49,8 @@ final class WriteFanOut {
     }
 
     /**
-     * The replicas whose copies of a write may be deferred. With W=1 there are none, because an acknowledged write
-     * would then stay on a single disk for longer.
+     * Chooses the peers to call at once and marks them as called. Returns the other peers, whose copies may be
+     * deferred. With W=1 none may be, because an acknowledged write would then stay on a single disk for longer.
      */
     List<String> spare(Quorum quorum) {
         if (!deferred.isBusy() || quorum.isJoint() || quorum.required() < 2) {
@@ -96,7 +96,7 @@ final class WriteFanOut {
         }
     }
 
-    /** Lets a copy wait, unless that leaves its peer too little time to stand in for one that stalls. */
+    /** Defers a copy, unless its peer would then have too little time to replace one that stalls. */
     void defer(String node, long deadlineNanos, Runnable copy) {
         long patienceMillis = TimeUnit.NANOSECONDS.toMillis(SLOW * usualNanos(node));
         if (ports.millisUntil(deadlineNanos) < 2 * patienceMillis) {

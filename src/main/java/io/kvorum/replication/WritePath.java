@@ -25,9 +25,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Decides whether the {@link Coordinator} replicates a write, forwards it or leaves it to Paxos, and when it sends it again. */
+/**
+ * The {@link Coordinator}'s routing of writes: decides whether to replicate a write, forward it or propose it through
+ * Paxos, and resends it if the key's replicas change meanwhile. Start reading at {@link #route}.
+ */
 final class WritePath {
     /** The precision with which members know each other's clocks. */
     private static final long CLOCK_ERROR_MILLIS = 10;
@@ -65,6 +69,7 @@ final class WritePath {
         this.copies = new WriteFanOut(settings, ports);
     }
 
+    /** Starts a write. If the client's timestamp is slightly ahead, first waits for the cluster's clock to catch up. */
     Future<WriteAnswer> write(WriteRequest request) {
         Attempt attempt = request.attempt();
         if (attempt == null) {
@@ -105,7 +110,7 @@ final class WritePath {
      *   <li>Any other write is forwarded too if this node is not a replica.
      *   <li>{@code ttl=keep} under siblings reads the expiry first.
      *   <li>An expiry change reads the value first, and is proposed if the key turns out to be reserved.
-     *   <li>The repeat of a plain write asks a majority first ({@link PlainRepeat}).
+     *   <li>A retry of a plain write first stores a barrier on a majority ({@link PlainRepeat}).
      *   <li>A plain put or delete goes to the replicas. Under siblings, a delete without a context reads first.
      * </ol>
      */
@@ -140,11 +145,14 @@ final class WritePath {
             return repeat(request, replicas, asOf);
         }
         return settings.policy() == ConflictPolicy.SIBLINGS && request.isBlindDelete()
-                ? readFirst(request).compose(seen -> toReplicas(seen, quorum, asOf))
+                ? readFirst(request).compose(delete -> toReplicas(delete, quorum, asOf))
                 : toReplicas(request, quorum, asOf);
     }
 
-    /** A change of the expiry keeps the value's timestamp, so only this node's clock can tell that its window has closed. */
+    /**
+     * Returns the expiry change, or throws if its timestamp window has closed. The change keeps the value's old
+     * timestamp, so the window is checked against this node's clock instead.
+     */
     private WriteRequest inWindow(WriteRequest change) {
         Window window = change.options().get(RequestFields.WINDOW);
         if (window != null) {
@@ -153,27 +161,32 @@ final class WritePath {
         return change;
     }
 
-    /** A repeat needs at least a majority. An earlier attempt may yet become a round, which must find the repeat and give up. */
+    /**
+     * Runs a retry of a plain write, with W raised to at least a majority. An earlier attempt may still turn into a
+     * Paxos round, which must see the retry and abort.
+     */
     private Future<WriteAnswer> repeat(WriteRequest asked, PreferenceList replicas, Layout asOf) {
         boolean isBelowMajority = Layout.required(asked.w(), QuorumSpec::w).applyAsInt(asOf.spec())
                 < asOf.spec().majority();
         WriteRequest request =
                 isBelowMajority ? asked.withOptions(asked.options().with(RequestFields.W, QuorumLevel.QUORUM)) : asked;
-        return repeats.prepare(request, asOf).transform((prepared, failure) -> {
-            if (ReplicaFailures.isReserved(failure)) {
+        return repeats.prepare(request, asOf).transform(result -> {
+            if (result.failed() && ReplicaFailures.isReserved(result.cause())) {
                 return paxos.write(request, replicas);
             }
             if (layout.get().hasMoved(request.key(), asOf)) {
                 return route(asked);
             }
-            if (failure != null) {
-                return Future.failedFuture(failure);
+            if (result.failed()) {
+                return Future.failedFuture(result.cause());
             }
+            WriteRequest prepared = result.result();
             Quorum quorum = asOf.quorum(request.key(), Layout.required(request.w(), QuorumSpec::w));
             return toReplicas(prepared, quorum, asOf).map(met -> repeats.answer(prepared, met));
         });
     }
 
+    /** Completes a write through Paxos, after a replica has refused it because the key is reserved. */
     private Future<WriteAnswer> finishByPaxos(WriteRequest request, Sibling sent) {
         return PlainRepeat.isReplacedBy(request, sent)
                 ? paxos.write(request, layout.get().ring().replicas(request.key()))
@@ -188,7 +201,7 @@ final class WritePath {
         return seen(delete).map(seen -> delete.having(seen.versioned()));
     }
 
-    /** Reads the key's present state for a write that depends on it. */
+    /** Reads the key's current state for a write that depends on it. */
     private Future<ReadAnswer> seen(WriteRequest request) {
         return reads.readFromReplicas(
                         new ReadRequest(request.key(), RequestOptions.NONE, request.deadlineNanos(), request.waits()))
@@ -221,32 +234,39 @@ final class WritePath {
         return change.repeating(only, seen.versioned());
     }
 
+    /** Coordinates a plain write on this node, which must be a replica of the key. */
     private Future<WriteAnswer> toReplicas(WriteRequest request, Quorum quorum, Layout asOf) {
         WriteCoordination write = new WriteCoordination(request, quorum, asOf.spec(), settings, ports, hints, copies);
-        return write.start().transform((met, failure) -> {
-            if (failure == null) {
-                return onReplicasInForce(request, asOf, met);
-            }
-            PreferenceList replicas = new PreferenceList(quorum.replicas());
-            if (ReplicaFailures.isReserved(failure)) {
-                return paxos.write(request.asAsked(), replicas);
-            }
-            Sibling sent = write.leftToPaxos();
-            if (sent != null) {
-                return finishByPaxos(request, sent);
-            }
-            return write.isMinted()
-                            && ReplicaFailures.is(failure, FailureCode.OUTCOME_UNKNOWN)
-                            && checks.mayRetry(asOf, request.deadlineNanos())
-                    ? sendAgain(request, write.answer(), List.of())
-                    : deleteThroughOthers(request, replicas, failure)
-                            .compose(deleted -> isStored(deleted)
-                                    ? onReplicasInForce(request, asOf, deleted)
-                                    : Future.succeededFuture(deleted));
-        });
+        return write.start()
+                .compose(
+                        met -> onReplicasInForce(request, asOf, met),
+                        failure -> recoverWrite(request, write, new PreferenceList(quorum.replicas()), asOf, failure));
     }
 
-    /** A response from a receipt, or to a repeat that was replaced at once, shows a state that must not be sent to a replica. */
+    /** Tries to complete a failed plain write by other means: Paxos, a new layout's replicas, or another coordinator. */
+    private Future<WriteAnswer> recoverWrite(
+            WriteRequest request, WriteCoordination write, PreferenceList replicas, Layout asOf, Throwable failure) {
+        if (ReplicaFailures.isReserved(failure)) {
+            return paxos.write(request.asAsked(), replicas);
+        }
+        Optional<Sibling> sent = write.leftToPaxos();
+        if (sent.isPresent()) {
+            return finishByPaxos(request, sent.get());
+        }
+        if (write.isMinted()
+                && ReplicaFailures.is(failure, FailureCode.OUTCOME_UNKNOWN)
+                && checks.mayRetry(asOf, request.deadlineNanos())) {
+            return sendAgain(request, write.answer(), List.of());
+        }
+        return deleteThroughOthers(request, replicas, failure)
+                .compose(deleted ->
+                        isStored(deleted) ? onReplicasInForce(request, asOf, deleted) : Future.succeededFuture(deleted));
+    }
+
+    /**
+     * Whether the response holds a record that may be replicated. A response is synthetic if it was built from a
+     * receipt, or for a retry that was superseded at once.
+     */
     private static boolean isStored(WriteAnswer answer) {
         return !answer.versioned().isReserved()
                 && answer.versioned().siblings().stream()
@@ -268,7 +288,7 @@ final class WritePath {
                 : Future.failedFuture(failure);
     }
 
-    /** Acknowledges the write once the present replicas hold it. The key's replicas may have changed during the write. */
+    /** Acknowledges the write once W of the key's current replicas have it. They may have changed since it began. */
     private Future<WriteAnswer> onReplicasInForce(WriteRequest request, Layout asOf, WriteAnswer met) {
         Layout inForce = layout.get();
         if (!inForce.hasMoved(request.key(), asOf)) {
@@ -281,13 +301,11 @@ final class WritePath {
                 inForce.version() == asOf.version() ? met.quorumResult().nodes() : List.of());
     }
 
+    /** Resends a write under the current layout, skipping the replicas in {@code acked}. */
     private Future<WriteAnswer> sendAgain(WriteRequest request, WriteAnswer written, List<String> acked) {
         Layout asOf = layout.get();
         MovedReplicas moved = new MovedReplicas(request, written, asOf, settings, ports, hints);
-        return moved.start(acked).transform((met, failure) -> {
-            if (failure == null) {
-                return onReplicasInForce(request, asOf, met);
-            }
+        return moved.start(acked).compose(met -> onReplicasInForce(request, asOf, met), failure -> {
             if (moved.isLeftToPaxos()) {
                 return finishByPaxos(request, written.versioned().last());
             }
@@ -297,7 +315,7 @@ final class WritePath {
         });
     }
 
-    /** A write that cannot reach W must not leave traces on the replicas that it could reach. */
+    /** Fails fast if fewer than W replicas are up, so that a doomed write is not applied on the remaining ones. */
     private void requireReachable(Quorum quorum) {
         List<String> replicas = quorum.replicas();
         int required = quorum.required();
@@ -320,7 +338,10 @@ final class WritePath {
         }
     }
 
-    /** Forwards to a replica. A node learns its caller's member list first, so after a switch it may know better, and forwards again. */
+    /**
+     * Forwards the write to a replica, trying the healthiest first. The receiver catches up with its caller's topology,
+     * but may know of a later layout switch. Only in that case is a write forwarded a second time.
+     */
     private Future<WriteAnswer> forward(WriteRequest request, PreferenceList replicas, Layout asOf) {
         if (request.forwarded() && asOf.version() == 0) {
             throw new KvorumException(

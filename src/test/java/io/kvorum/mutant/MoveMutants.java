@@ -478,7 +478,7 @@ final class MoveMutants {
     private MoveMutants() {}
 
     private static String readingFrom(String quorum) {
-        return "request, askingOrder(" + quorum + ".nodes(), reads.hedgeDelay()), " + quorum + ",";
+        return "request, contactOrder(" + quorum + ".nodes(), reads.hedgeDelay()), " + quorum + ",";
     }
 
     private static String presentOnlyIf(String step) {

@@ -51,7 +51,7 @@ final class QuorumMutants {
                             "storage.table.KeyListTest#subdirectories_are_skipped_by_a_seek_and_tombstones_are_never_looked_at",
                             LISTS_NOTHING),
             Mutant.of("failed-replica-acks-a-write", "A replica that failed counts as one that has the write.")
-                    .in(WRITE, "            tally.failed(node);", "            tally.acked(node);")
+                    .in(WRITE, "tally.failed(node);", "tally.acked(node);")
                     .caughtBySeed(33, Promise.READS_SEE_ACKNOWLEDGED_WRITES),
             Mutant.of("answers-count-twice", "One replica's answer counts as those of two.")
                     .in("quorum/ReplicaResponses.java", "        succeeded++;", "        succeeded += 2;")

@@ -10,7 +10,7 @@ final class TuningMutants {
                     .in(
                             "replication/WriteCoordination.java",
                             "guarded(() -> store(node, until))",
-                            "guarded(() -> ended(node, null))")
+                            "guarded(() -> onAck(node))")
                     .caughtByTunedSeed(9, Promise.REPLICAS_AGREE),
             Mutant.of(
                             "front-loop-does-not-wait-for-news",

@@ -12,6 +12,8 @@ final class HintQueue {
     private static final int OBJECT_BYTES = 512;
 
     private final LinkedHashMap<String, Hint> hints = new LinkedHashMap<>();
+
+    /** The sum of the hints' estimated sizes. */
     private long bytes;
     /** The number of hints, published for metrics scrapes. */
     private volatile int shownSize;

@@ -44,6 +44,7 @@ public final class HintedHandoff implements Hints {
      */
     private static final int OWN_RECORDS = 10_000;
 
+    /** The maximum number of hints that are sent to one node at a time. */
     private static final int ROUND = 128;
 
     private final ReplicationSettings settings;
@@ -68,7 +69,7 @@ public final class HintedHandoff implements Hints {
      * @param isMember whether a node belongs to the cluster now. No hint is kept for a node that has left, even if a
      *     write that was in progress at the time adds one later
      * @param backoff how long to wait before each further attempt at a peer
-     * @param whenDropped told of each node for which a hint was dropped
+     * @param whenDropped receives each node for which a hint was dropped
      */
     public HintedHandoff(
             ReplicationSettings settings,
@@ -208,8 +209,14 @@ public final class HintedHandoff implements Hints {
     private final class Missed {
         private final String node;
         private final HintQueue queue = new HintQueue();
+
+        /** The hints that are being delivered, by key. Sending a hint does not remove it from the queue. */
         private final Map<String, Hint> inFlight = new HashMap<>();
+
+        /** The number of consecutive batches that need a retry, which determines the backoff. */
         private int failedRounds;
+
+        /** True from scheduling a batch until it has ended, so that batches never overlap. */
         private boolean scheduled;
 
         Missed(String node) {
@@ -322,13 +329,13 @@ public final class HintedHandoff implements Hints {
                     continue;
                 }
                 inFlight.put(hint.key(), hint);
-                calls.add(ports.replicas().copy(node, record, until).transform(done -> settled(hint, done.cause())));
+                calls.add(ports.replicas().copy(node, record, until).compose(stored -> onDelivered(hint), failure -> onDeliveryFailed(hint, failure)));
             }
             Future.join(calls).onComplete(done -> roundEnded(done.succeeded()));
         }
 
         /**
-         * The hints to send next. Sending encodes them, so the rounds of all nodes together take only half of the memory
+         * The hints to send next. Sending encodes them, so the batches of all nodes together take only half of the memory
          * limit, in case a whole zone returns at once.
          */
         private List<Hint> round() {
@@ -343,21 +350,26 @@ public final class HintedHandoff implements Hints {
             return round;
         }
 
-        /**
-         * Handles the outcome of one delivery. Succeeds if the hint needs no retry, which includes a permanent refusal.
-         */
-        private Future<Void> settled(Hint hint, Throwable failure) {
+        private Future<Void> onDelivered(Hint hint) {
+            inFlight.remove(hint.key());
+            if (hasValue(hint)) {
+                sent.note(hint.key());
+            }
+            if (queue.remove(hint)) {
+                ports.listener().hintsDelivered(node);
+            }
+            return Future.succeededFuture();
+        }
+
+        /** Handles a failed delivery. The result fails only if the hint needs a retry. */
+        private Future<Void> onDeliveryFailed(Hint hint, Throwable failure) {
+            if (ReplicaFailures.isReserved(failure)) {
+                // A Paxos round repairs the key instead; see OpenPromises.
+                return onDelivered(hint);
+            }
             inFlight.remove(hint.key());
             if (hasValue(hint) && !ReplicaFailures.isFull(failure)) {
                 sent.note(hint.key());
-            }
-            // If a Paxos promise made the replica refuse the hint, a Paxos round repairs the key instead; see
-            // OpenPromises.
-            if (failure == null || ReplicaFailures.isReserved(failure)) {
-                if (queue.remove(hint)) {
-                    ports.listener().hintsDelivered(node);
-                }
-                return Future.succeededFuture();
             }
             if (!ReplicaFailures.isForLater(failure)) {
                 if (queue.remove(hint)) {
