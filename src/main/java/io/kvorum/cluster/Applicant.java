@@ -29,13 +29,13 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone, R
      */
     public record Room(boolean isOnDisk, long bytes) {}
 
-    /** A node of an older version that does not report its capacity. */
+    /** Creates the applicant for a node of an older version, which does not report its capacity. */
     public Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
         this(isEmpty, n, isNGiven, zone, null, false);
     }
 
     /**
-     * Whether the cluster is a single member that should raise its N to this node's, once there are that many nodes.
+     * Whether this join should raise a single-node cluster's N to the applicant's, once there are enough nodes.
      *
      * @param presentN the cluster's current N
      * @param isGivenThere whether the cluster's N was set explicitly
@@ -45,15 +45,15 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone, R
     }
 
     /**
-     * The member list with this node added: as a joining node if a move can bring it in, and otherwise directly as a
-     * member.
+     * Returns the topology with this node added. If possible the node is added as joining, so that a move copies its keys
+     * before it serves them. Otherwise it becomes a member at once.
      *
      * @param presentN the cluster's N. With fewer members than a majority of N there are no voters, even if the members
      *     do not know that yet
      * @param canMove whether all members support moves, enough of them respond, and the voters can elect one; or a move
      *     is running
      * @param grows see {@link #makesGrow}
-     * @throws KvorumException MEMBER_CONFLICT if the node cannot join as it is, NOT_READY if it should ask again later
+     * @throws KvorumException MEMBER_CONFLICT if the node cannot join as it is, NOT_READY if it should retry later
      */
     public Topology admittedTo(Topology topology, Member node, int presentN, boolean canMove, boolean grows) {
         String id = node.id();

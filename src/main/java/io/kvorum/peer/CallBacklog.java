@@ -30,12 +30,14 @@ final class CallBacklog {
     private final LongSupplier limit;
     private final BooleanSupplier isAnyPeerResponsive;
     private final PipelinePermits permits = PipelinePermits.ofLoop();
+
+    /** The estimated memory of all peers' items. It can exceed the limit, at which refusals only begin. */
     private long bytes;
 
     /**
      * Creates an empty backlog.
      *
-     * @param isAnyPeerResponsive if no peer is, this node has probably paused itself, and requests need every queue
+     * @param isAnyPeerResponsive whether any peer responds. If none does, this node itself has probably paused
      */
     CallBacklog(LongSupplier limit, BooleanSupplier isAnyPeerResponsive) {
         this.limit = limit;
@@ -53,21 +55,30 @@ final class CallBacklog {
         return permits.forPeer();
     }
 
-    /** Returns the access to this backlog for the queues of one peer. */
+    /** Returns one peer's share of this backlog, which all batchers for that peer use. */
     PeerBatcher.Memory of(BooleanSupplier isResponsive) {
         return new PeerBatcher.Memory() {
             private long ofPeer;
 
             @Override
             public boolean tryTake(int itemBytes, boolean mustQueue) {
+                if (isFull(mustQueue)) {
+                    return false;
+                }
+                add(itemBytes + OBJECT_BYTES);
+                return true;
+            }
+
+            private boolean isFull(boolean mustQueue) {
                 long max = limit.getAsLong();
-                boolean isRefused = bytes > max
-                        && ((mustQueue && bytes > HARD_LIMIT_FACTOR * max)
-                                || ((ofPeer > max / ALLOWANCE_DIVISOR || bytes > ALLOWANCE_LIMIT_FACTOR * max)
-                                        && !isResponsive.getAsBoolean()
-                                        && isAnyPeerResponsive.getAsBoolean()));
-                add(isRefused ? 0 : itemBytes + OBJECT_BYTES);
-                return !isRefused;
+                if (bytes <= max) {
+                    return false;
+                }
+                if (mustQueue && bytes > HARD_LIMIT_FACTOR * max) {
+                    return true;
+                }
+                boolean exceedsAllowance = ofPeer > max / ALLOWANCE_DIVISOR || bytes > ALLOWANCE_LIMIT_FACTOR * max;
+                return exceedsAllowance && !isResponsive.getAsBoolean() && isAnyPeerResponsive.getAsBoolean();
             }
 
             @Override

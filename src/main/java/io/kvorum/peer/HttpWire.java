@@ -129,7 +129,7 @@ public final class HttpWire implements Wire, AutoCloseable {
                         new HttpReply(response.statusCode(), response.headers(), response.body(), isCertified.get()));
     }
 
-    /** An address is tried last from now on if it accepts the connection, but the intended node does not respond there. */
+    /** Deprioritizes an IP address that accepts the connection, but at which the intended node does not respond. */
     private void watchResponse(Call call, RequestOptions options, HttpClientRequest request) {
         if (options.getServer() instanceof SocketAddress server) {
             request.response().onComplete(response -> {

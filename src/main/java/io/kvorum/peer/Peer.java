@@ -40,6 +40,8 @@ final class Peer {
     private final PeerHealth health;
     private final Clock clock;
     private final PeerLog log;
+
+    /** When this node learned of the peer. */
     private final long sinceNanos;
     private volatile String address;
     /** Whether the current outage has been logged. */
@@ -47,10 +49,15 @@ final class Peer {
     /** How many calls of the current outage another cluster has refused. That cause is logged even if the outage was. */
     private long foreignRefusals;
 
+    /** Whether the last call succeeded. Unlike {@link #reachable}, this is false before the first call. */
     private volatile boolean answers;
     /** The {@link Sickness#HEADER} of the peer's last successful response; null if that response had none. */
     private volatile String sickness;
 
+    /**
+     * Whether only pings may probe the peer while it is down, so that no request pays for a probe that fails slowly or
+     * ambiguously. Any response clears it.
+     */
     private volatile boolean isLeftToPings;
 
     /** When this node learned of the peer, or of the peer's latest start. */
@@ -90,7 +97,7 @@ final class Peer {
         address = newAddress;
     }
 
-    /** Whether a call may go to the peer now; see {@link PeerHealth#allowsCall}. */
+    /** Tries to admit a call. While the peer is down, this claims the next probe; see {@link PeerHealth#allowsCall}. */
     boolean allowsCall() {
         return health.reachable() || allowsProbe();
     }
@@ -109,11 +116,13 @@ final class Peer {
                         + " failed)");
     }
 
+    /** Records a successful response, with the sickness that the peer reported in it. */
     void answered(String sicknessOrNull) {
         sickness = sicknessOrNull;
         answered();
     }
 
+    /** Records that the peer has responded, which ends any outage. */
     synchronized void answered() {
         isLeftToPings = false;
         foreignRefusals = 0;
@@ -189,7 +198,7 @@ final class Peer {
         long began = clock.nanoTime();
         Future<A> answer = call.get();
         callBegan(began);
-        return answer.andThen((told, failure) -> callEnded(began, measured && failure == null));
+        return answer.andThen(result -> callEnded(began, measured && result.succeeded()));
     }
 
     private synchronized void callBegan(long beganNanos) {
@@ -217,6 +226,7 @@ final class Peer {
         health.presumeUp();
     }
 
+    /** Marks the peer as down, and logs the outage unless it has been logged already. */
     synchronized void failed(FailedCall call, Throwable cause) {
         answers = false;
         lastFailed = call;

@@ -35,9 +35,11 @@ import java.util.function.Supplier;
  * been applied.
  */
 final class PeerHttp {
+    /** The error responses which mean that the intended node is not serving at the address. */
     private static final Set<FailureCode> MEANING_ABSENT =
             EnumSet.of(FailureCode.NOT_READY, FailureCode.WRONG_NODE, FailureCode.FOREIGN_CLUSTER);
 
+    /** The error responses with which a peer denies this node access. */
     private static final Set<FailureCode> AT_THE_DOOR = EnumSet.of(
             FailureCode.TLS_REQUIRED, FailureCode.UNAUTHENTICATED, FailureCode.FORBIDDEN, FailureCode.FOREIGN_HOST);
 
@@ -54,6 +56,7 @@ final class PeerHttp {
 
     private final String placement;
 
+    /** The number of calls made so far, which is the suffix of the next call id. */
     private long calls;
 
     /**
@@ -95,7 +98,7 @@ final class PeerHttp {
 
     /**
      * Like {@link #call}, but omits the sender's address, so the peer cannot fetch the sender's member list and
-     * responds by its own.
+     * responds according to its own.
      */
     <Q> Future<Wire.Reply> callWithoutCatchUp(
             PeerCall<Q, ?> call, Q message, String node, String address, long timeoutMillis) {

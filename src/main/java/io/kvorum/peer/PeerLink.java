@@ -52,7 +52,11 @@ final class PeerLink {
     private final PeerBatcher<PaxosMessage, Vote> paxosReads;
 
     private final long timeoutMillis;
+
+    /** The most recent probe. At most one is in flight. */
     private Future<?> probe = Future.succeededFuture();
+
+    /** The earliest time at which {@link #recheck} sends another ping. */
     private long nextRecheckNanos;
     private int pingsInFlight;
 
@@ -104,7 +108,10 @@ final class PeerLink {
                 settings.batchBytes());
     }
 
-    /** A read reserves memory by the size of this node's own record, so without one it has reserved none. */
+    /**
+     * Whether the item is a fetch for which no memory is reserved. A read sizes its reservation by the local record, so
+     * it has none if this node lacks the key.
+     */
     private static boolean isUnsized(Object item) {
         return item instanceof FetchCodec.Asked asked && asked.held() == null;
     }
@@ -126,7 +133,11 @@ final class PeerLink {
         return ifAdmitted(() -> batcher.submit(record, deadlineNanos));
     }
 
-    /** @param held this node's own version of the key; null if it has none */
+    /**
+     * Fetches the peer's record of a key, and yields null if the peer has none.
+     *
+     * @param held this node's own record of the key; null if it has none
+     */
     Future<Record> fetch(String key, Replicas.Held held, long deadlineNanos) {
         return ifAdmitted(() -> fetches.submit(new FetchCodec.Asked(key, held), deadlineNanos))
                 // Every response contains at least one record, so these retries terminate.
@@ -185,6 +196,7 @@ final class PeerLink {
         return ifAdmitted(() -> send(call, message, timeoutMillis));
     }
 
+    /** Makes the call if the failure detector admits it, and otherwise fails fast. */
     private <T> Future<T> ifAdmitted(Supplier<Future<T>> call) {
         if (peer.isLeftToPings()) {
             probe();
@@ -222,6 +234,7 @@ final class PeerLink {
                 .map(reply -> PeerHttp.answer(call, message, reply));
     }
 
+    /** Whether a failed call is evidence that the peer is down. */
     private boolean isAgainstPeer(Throwable failure, PeerCall<?, ?> call, long timeoutMillis) {
         if (failure instanceof ProxyReplyException proxy && proxy.isTooLarge()) {
             // Smaller calls may still get through the proxy, and a ping finds out whether they do.

@@ -9,7 +9,7 @@ public final class PipelinePermits {
 
     static final int PER_LOOP = 64;
 
-    /** Null if these are the loop's own permits. */
+    /** The loop's permits, against which a peer's permits also count; null in the loop's own instance. */
     private final PipelinePermits ofLoop;
 
     private int free;

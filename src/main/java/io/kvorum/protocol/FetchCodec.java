@@ -33,7 +33,7 @@ import java.util.Map;
  * it, or one of
  * <pre>null                                     the replica does not know the key
  * {"same":true}                            the replica holds the same record as the sender
- * {"ok":false,"code":"…","detail":"…"}     the replica cannot tell yet, or put the record off ({@link #PUT_OFF})</pre>
+ * {"ok":false,"code":"…","detail":"…"}     the replica cannot tell yet, or omitted the record ({@link #PUT_OFF})</pre>
  */
 public final class FetchCodec {
     /**

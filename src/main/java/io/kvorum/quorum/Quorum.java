@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  *
  * @param replicas distinct node ids in preference order
  * @param required the number of responses needed, at least 1. If it exceeds the number of replicas, the quorum can
- *     never be met
+ *     never be reached
  * @param next the quorum in the next layout; null outside a move
  */
 public record Quorum(List<String> replicas, int required, Quorum next) {

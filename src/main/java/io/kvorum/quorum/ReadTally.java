@@ -26,6 +26,7 @@ public final class ReadTally {
      */
     private final Record[] held;
 
+    /** The number of distinct replicas that have responded. */
     private int answers;
 
     /** The merge of all responses so far. Each new response resets it to null, and it is recomputed on demand. */

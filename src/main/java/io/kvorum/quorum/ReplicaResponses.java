@@ -18,9 +18,15 @@ final class ReplicaResponses {
     }
 
     private final List<String> replicas;
+
+    /** The state of each replica, by its index in {@link #replicas}. */
     private final State[] states;
     private final Quorum quorum;
+
+    /** The number of replicas in the state SUCCEEDED. It never decreases. */
     private int succeeded;
+
+    /** The number of replicas in the state FAILED. Invariant: {@code succeeded + failed <= replicas.size()}. */
     private int failed;
 
     ReplicaResponses(Quorum quorum) {

@@ -18,20 +18,32 @@ import java.util.function.Predicate;
 public final class VoteTally {
     private final Quorum quorum;
     private final ReplicaResponses responses;
+
+    /** The proposer's time plus the maximum skew. Any later time comes from a faulty clock. */
     private final long believedMillis;
+
+    /** The acceptors that rejected the ballot for an implausibly high timestamp, each with that timestamp. */
     private final Map<String, HybridTimestamp> farAhead = new LinkedHashMap<>(0);
+
+    /** The acceptors that could not vote, each with the cause. */
     private final Map<String, KvorumException> failures = new LinkedHashMap<>(0);
+
+    /** The merge of the states in the granted votes; null until the first. */
     private Versioned merged;
+
+    /** Whether all granted votes report the same last write. */
     private boolean alike = true;
     private long nowMillis;
     private long promiseFloorMillis;
+
+    /** The highest plausible timestamp for which an acceptor rejected the ballot; zero if there is none. */
     private HybridTimestamp overtakenBy = HybridTimestamp.ZERO;
 
     /**
      * Begins a tally without votes.
      *
      * @param wallMillis the proposer's clock
-     * @param maxSkewMillis an acceptor's clock that is further ahead is wrong, and must not expire any value
+     * @param maxSkewMillis how far ahead an acceptor's clock may be and still be trusted to expire values
      */
     public VoteTally(Quorum quorum, long wallMillis, long maxSkewMillis) {
         this.quorum = quorum;
@@ -106,7 +118,10 @@ public final class VoteTally {
         return promiseFloorMillis;
     }
 
-    /** Whether the merged state may be shown as it is: no later round can find an older one, and no slower clock revives it. */
+    /**
+     * Whether a read may return the merged state without writing it back. That is safe if no later round can find an
+     * older state, and no node with a slower clock can revive an expired value.
+     */
     public boolean isSettled() {
         boolean open = merged.promised().compareTo(merged.maxTimestamp()) > 0;
         Sibling last = merged.last();
@@ -119,7 +134,10 @@ public final class VoteTally {
         return overtakenBy.packed() > 0;
     }
 
-    /** What the next ballot has to exceed. A timestamp of a wrong clock counts only if there is no majority without it. */
+    /**
+     * The timestamp that the next ballot must exceed. One from a faulty clock counts only if the quorum cannot be
+     * reached without the acceptors that hold such timestamps.
+     */
     public HybridTimestamp floor() {
         return !farAhead.isEmpty()
                         && !quorum.isMetBy(node -> !farAhead.containsKey(node) && !failures.containsKey(node))
@@ -127,7 +145,7 @@ public final class VoteTally {
                 : overtakenBy;
     }
 
-    /** A lasting failure, if so many acceptors have had one that the others cannot make up the quorum. */
+    /** Returns one of the permanent failures, if the acceptors without one cannot form a quorum. */
     public Optional<KvorumException> decisiveFailure(Predicate<KvorumException> lasting) {
         return quorum.isMetBy(node -> !failures.containsKey(node) || !lasting.test(failures.get(node)))
                 ? Optional.empty()

@@ -6,7 +6,7 @@ import java.util.List;
  * The tally of one write: it counts the acks of the key's replicas, each at most once.
  *
  * <p>An ack is never revoked. An ack that arrives after a failure still counts, because the replica does have the
- * write. Only such a late ack can turn an IMPOSSIBLE verdict into PENDING or MET. Not thread-safe.
+ * write. Only such a late ack can turn an IMPOSSIBLE verdict into PENDING or REACHED. Not thread-safe.
  */
 public final class WriteTally {
     private final ReplicaResponses responses;

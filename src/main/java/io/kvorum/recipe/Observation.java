@@ -9,8 +9,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports each change of an election's leader. It reads the key whenever the watch reports a write, with one read in flight at a time. It
- * polls while the watch disagrees with the last read. Used on the loop.
+ * Notifies a listener whenever an election's leader changes.
+ *
+ * <p>The observer reads the election's key after each write that the watch reports. It also polls: rarely while the
+ * watch agrees with the last read, and more often otherwise. Confined to the recipes' event loop.
  */
 final class Observation {
     private static final Logger LOG = LoggerFactory.getLogger(Observation.class);
@@ -19,14 +21,33 @@ final class Observation {
     private final String name;
     private final Consumer<Optional<Leader>> listener;
 
+    /** The timer for the next poll. A read cancels it when it starts, and sets it again when it ends. */
     private Scheduler.Cancellable nextRead = () -> {};
+
+    /** The subscription to the watch's events. */
     private Scheduler.Cancellable listening = () -> {};
+
+    /** The watch on the election's key; null until {@link #start}. */
     private LockWatch watch;
+
+    /** Whether a read is in flight. There is at most one, so results cannot arrive out of order. */
     private boolean reading;
+
+    /**
+     * Whether the watch fired during the latest read. Its result may then be stale, so another read follows at once.
+     */
     private boolean changedWhileReading;
+
+    /** Whether the listener has been called. The first result is always reported, even if there is no leader. */
     private boolean toldAny;
+
+    /** The leader that was last reported. Meaningful only if {@link #toldAny} is true. */
     private Optional<Leader> told = Optional.empty();
+
+    /** Whether the last read failed, so that an outage is logged only once. */
     private boolean failing;
+
+    /** Once true, the result of a read in flight is discarded, and no further poll is scheduled. */
     private boolean closed;
 
     Observation(Loop loop, String name, Consumer<Optional<Leader>> listener) {

@@ -39,6 +39,7 @@ public final class Attributes {
     private static final byte[] PROMISED = Attribute.PROMISED.fieldBytes();
     private static final byte[] ROUND = Attribute.ROUND.fieldBytes();
 
+    /** The canonical encoding, which is never modified. Equal attributes have equal bytes. */
     private final byte[] fields;
 
     /** The promise, parsed on first use. The race is harmless, because every thread computes the same value. */
@@ -278,6 +279,7 @@ public final class Attributes {
         return changed.length == 0 ? NONE : new Attributes(changed);
     }
 
+    /** Whether this attribute is present and no other is. */
     private boolean isOnly(Attribute attribute) {
         byte[] name = attribute.fieldBytes();
         int text = textOf(name, fields, 0, fields.length);

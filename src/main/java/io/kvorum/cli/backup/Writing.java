@@ -22,12 +22,12 @@ public final class Writing {
         return count == 1 ? "1 key" : count + " keys";
     }
 
-    /** The phrase that follows "keys" in a message; empty if there is no prefix. */
+    /** Formats the prefix as a phrase that follows "keys" in a message; empty if there is no prefix. */
     static String under(String prefix) {
         return prefix.isEmpty() ? "" : " with the prefix \"" + prefix + "\"";
     }
 
-    /** How many keys were written, and how many skipped. */
+    /** Summarizes how many keys a run wrote and skipped. */
     static String outcome(ImportRun run, String prefix) {
         return keys(run.keys())
                 + under(prefix)
@@ -35,7 +35,7 @@ public final class Writing {
                 + (run.expired() == 0 ? "" : ", skipped " + expired(run.expired()));
     }
 
-    /** What a dry run of a restore found. */
+    /** Summarizes what a restore would do, given the counts of its dry run. */
     static String forecast(ImportRun run, String prefix, boolean missingOnly) {
         String existing = missingOnly
                 ? ", keep " + run.existing() + " already in the cluster"
@@ -61,7 +61,11 @@ public final class Writing {
         return write(cluster, console, input, items, mode, goOn, false);
     }
 
-    /** @param listsKeys whether to print each key that is looked up, and whether it exists */
+    /**
+     * Writes all keys, and optionally lists them.
+     *
+     * @param listsKeys whether to print each key that is looked up, and whether it exists
+     */
     static ImportRun write(
             ClusterCalls cluster, Console console, Input input, Items items, Mode mode, String goOn, boolean listsKeys)
             throws IOException {
@@ -76,7 +80,10 @@ public final class Writing {
         }
     }
 
-    /** Warns of keys that have only some of the file's siblings. An application may have resolved them, so only the user can decide. */
+    /**
+     * Warns about keys that have only some of the file's siblings. Either a restore was interrupted or an application
+     * has resolved the conflict, and only the user can tell which.
+     */
     static void warnOfMissingSiblings(ImportRun run, Consumer<String> warn, String remedy) {
         if (run.incomplete() > 0) {
             warn.accept("kept " + keys(run.incomplete()) + " with only some of the file's siblings (concurrent values)."

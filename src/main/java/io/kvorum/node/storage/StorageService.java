@@ -280,6 +280,7 @@ public final class StorageService {
         return handle(guarded.write());
     }
 
+    /** Reads records for a coordinator. Any record but the first is omitted if it would exceed the size limit. */
     private StorageMessages.Fetched fetch(StorageMessages.Fetch fetch) {
         List<Found> answers = new ArrayList<>(fetch.wanted().size());
         long bytes = 0;
@@ -379,6 +380,7 @@ public final class StorageService {
                                 .records()));
     }
 
+    /** Merges each record independently, and completes when all that were appended are durable or have failed. */
     private Future<StorageMessages.MergeResults> merge(List<Record> records, Function<Record, Appended> into) {
         List<KvorumException> failures = new ArrayList<>(records.size());
         long[] sequences = new long[records.size()];

@@ -3,6 +3,7 @@ package io.kvorum.runtime.rocks;
 import io.kvorum.port.Table;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Optional;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -10,14 +11,22 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Status;
 
-/** One {@link Table#scan} of RocksDB, which its visitor can also end in the middle of a long run of deletion markers. */
+/**
+ * One {@link Table#scan} of RocksDB.
+ *
+ * <p>An iterator skips deletion markers internally, so after a bulk delete a single step can take very long. The scan
+ * therefore limits how many markers a step may skip. At that limit it reports its progress to the visitor, which may
+ * stop the scan.
+ */
 final class RocksScan {
+    /** The value of RocksDB's {@code max_skippable_internal_keys} that disables the limit. */
     private static final int ANY_NUMBER = 0;
 
     private final Table.RowVisitor visitor;
     /** All rows before this key have been visited. */
     private byte[] position;
 
+    /** False once the visitor has stopped the scan. */
     private boolean wantsMore = true;
 
     private long markers;
@@ -28,17 +37,19 @@ final class RocksScan {
     }
 
     /**
-     * Scans up to {@code to}, and returns the key to continue from, or null. After a failure, another call resumes after the last visited
-     * row.
+     * Scans up to {@code to}, exclusive. After a failure, another call resumes after the last visited row.
+     *
+     * @return the key to continue from if the visitor stopped the scan; null if no rows remain
      */
     byte[] until(RocksDB db, byte[] to) throws RocksDBException, IOException {
         while (wantsMore) {
-            byte[] marker = iterate(db, to, Table.RowVisitor.MARKERS_PER_REPORT);
-            if (marker == null) {
+            Optional<byte[]> stoppedAt = iterate(db, to, Table.RowVisitor.MARKERS_PER_REPORT);
+            if (stoppedAt.isEmpty()) {
                 break;
             }
+            byte[] marker = stoppedAt.get();
             markers += Table.RowVisitor.MARKERS_PER_REPORT;
-            // RocksDB does not guarantee the key of an iterator that gave up. That key therefore only bounds a second
+            // RocksDB does not guarantee the key of an iterator that hit the limit. So that key only bounds a second
             // pass, which skips no row.
             if (Arrays.compareUnsigned(marker, position) <= 0 || Arrays.compareUnsigned(marker, to) >= 0) {
                 iterate(db, to, ANY_NUMBER);
@@ -58,8 +69,12 @@ final class RocksScan {
         return markers;
     }
 
-    /** Visits rows. Returns the key at which it gave up after {@code maxMarkers} consecutive markers, or null if it did not give up. */
-    private byte[] iterate(RocksDB db, byte[] to, int maxMarkers) throws RocksDBException, IOException {
+    /**
+     * Visits rows from the current position, until the range ends, the visitor stops, or the marker limit is hit.
+     *
+     * @return the iterator's key if it hit the limit of consecutive deletion markers; otherwise empty
+     */
+    private Optional<byte[]> iterate(RocksDB db, byte[] to, int maxMarkers) throws RocksDBException, IOException {
         try (Slice end = new Slice(to);
                 ReadOptions bounded = new ReadOptions()
                         .setIterateUpperBound(end)
@@ -73,20 +88,20 @@ final class RocksScan {
                 position = Table.after(key);
                 wantsMore = visitor.visit(key, iterator.value());
                 if (!wantsMore) {
-                    return null;
+                    return Optional.empty();
                 }
             }
             try {
                 // A damaged block ends the loop just as the last row does.
                 iterator.status();
-                return null;
+                return Optional.empty();
             } catch (RocksDBException e) {
                 if (maxMarkers == ANY_NUMBER
                         || e.getStatus() == null
                         || e.getStatus().getCode() != Status.Code.Incomplete) {
                     throw e;
                 }
-                return iterator.key();
+                return Optional.of(iterator.key());
             }
         }
     }

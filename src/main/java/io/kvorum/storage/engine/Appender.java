@@ -46,6 +46,11 @@ public final class Appender {
     private final RecordLimits limits;
     private final Capacity capacity;
     private final PromiseFloor promiseFloor;
+
+    /**
+     * The newest uncommitted append of each key. An entry supersedes the key's record in the store, and is removed when
+     * that append is committed or dropped.
+     */
     private final Map<String, Appended> pending = new HashMap<>();
     private Consumer<List<Record>> beforeCommit = records -> {};
 
@@ -115,7 +120,7 @@ public final class Appender {
     /**
      * Writes an existing value again with a different expiry.
      *
-     * <p>A concurrent write must win, wherever it is minted, because it brings a new value while this write repeats an
+     * <p>A concurrent write must win, wherever it is minted, because it brings a new value while this one rewrites an
      * old one. The timestamp is therefore older than any write that may be in progress: it is the value's own, unless
      * that is so old that tombstones of the same age may soon be purged. A value that has been replaced meanwhile stays
      * replaced, as if this change had come just before.
@@ -176,6 +181,11 @@ public final class Appender {
         return reconcile(incoming, true);
     }
 
+    /**
+     * Merges a record into the key's newest state.
+     *
+     * @param received true for {@link #receive}, which skips the checks of clock skew and Paxos promises
+     */
     private Appended reconcile(Record incoming, boolean received) {
         limits.requireKnownForm(incoming);
         Appended waiting = pending.get(incoming.key());
@@ -203,6 +213,7 @@ public final class Appender {
         return kept;
     }
 
+    /** Appends the merged state unless the key already has it. Reuses the incoming record's encoding if possible. */
     private Appended keep(Record incoming, Versioned merged, Appended waiting, Record held) {
         Versioned before = held == null ? Versioned.empty() : held.versioned();
         if (merged.equals(before)) {
@@ -212,15 +223,18 @@ public final class Appender {
         return append(merged.equals(incoming.versioned()) ? incoming : Record.of(incoming.key(), merged), held);
     }
 
+    /** The result of a write that changes nothing. The caller must still wait for the key's pending append, if any. */
     private static Appended asItIs(Appended waiting, Record held) {
         return waiting != null ? waiting : new Appended(held, 0);
     }
 
+    /** The key's newest record, whether pending or committed; null if the key is unknown. */
     Record newest(String key) {
         Appended waiting = pending.get(key);
         return waiting != null ? waiting.record() : store.get(key);
     }
 
+    /** Appends a key's next record to the log, or throws if the store has no capacity for it. */
     Appended append(Record record, Record heldOrNull) {
         Appended appended = new Appended(record, wal.append(record, capacity.admit(record, heldOrNull)));
         pending.put(record.key(), appended);

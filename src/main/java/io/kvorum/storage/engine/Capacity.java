@@ -28,6 +28,8 @@ public final class Capacity {
     private final RecordMemory memory;
     private final Wal wal;
     private final Guards guards;
+
+    /** The members that blocked purges at the last {@link #checkRoom}. Only error messages use them. */
     private List<String> downMembers = List.of();
 
     /**

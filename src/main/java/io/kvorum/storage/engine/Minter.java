@@ -9,7 +9,7 @@ import io.kvorum.version.VectorClock;
 
 /**
  * The source of this node's dots. One counter serves all keys and only increases, so no dot is used twice. Whenever
- * this node may have lost a dot that another node holds, it switches to a new actor instead of counting on.
+ * this node may have lost a dot that another node holds, it switches to a new actor instead.
  *
  * <p>That is the case after a new directory, an unclean shutdown, a salvage, a dropped batch or a gain of key ranges.
  * It is also the case until the members have confirmed the node's history.
@@ -18,7 +18,11 @@ final class Minter {
     private final String nodeId;
     private final Entropy entropy;
     private final StorageListener listener;
+
+    /** The name under which this node's new writes appear in vector clocks. */
     private String actor;
+
+    /** The counter of the actor's last dot, or 0 before its first. */
     private long counter;
 
     Minter(String nodeId, Entropy entropy, StorageListener listener, Recovery.Recovered recovered) {
@@ -40,7 +44,7 @@ final class Minter {
 
     /**
      * Switches to a new actor if a vector clock contains dots of the current actor that this node does not remember.
-     * Counting on would give the same dot to two writes.
+     * Keeping the actor would give the same dot to two writes.
      */
     void renewIfForgotten(VectorClock seen) {
         if (seen.get(actor) > counter) {

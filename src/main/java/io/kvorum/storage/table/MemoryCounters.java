@@ -8,20 +8,26 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * The {@link PrefixCounter}s of a {@link MemoryStore}. Each counter scans the table part by part, and tracks changes to
- * the parts that it has already counted.
+ * Tracks how much memory the records under each key prefix use in a {@link MemoryStore}, for quotas.
+ *
+ * <p>A new {@link PrefixCounter} is initialized by an incremental scan over the parts of the hash table, while writes
+ * continue. A write to a part that has been scanned adjusts the counter. A write to any other part is ignored, because
+ * the scan will see its result. Each record is therefore counted exactly once.
  */
 final class MemoryCounters implements KeyTable.Observer {
-    /** About a millisecond of work. */
+    /** The number of records after which a scan yields the thread, which is about a millisecond of work. */
     private static final int RECORDS_PER_SLICE = 4_096;
 
     private final ToLongFunction<Packed> memory;
     private Scan[] scans = {};
 
+    /** One prefix's counter, and the progress of its initial scan. */
     private static final class Scan {
         private final String prefix;
         private final byte[] utf8;
         private final PrefixCounter counter = new PrefixCounter();
+
+        /** The counter covers exactly the parts below this index, and is complete at {@link KeyTable#PARTS}. */
         private int countedParts;
 
         Scan(String prefix) {
@@ -39,7 +45,7 @@ final class MemoryCounters implements KeyTable.Observer {
         this.memory = memory;
     }
 
-    /** See {@link Store#countPrefixes}. */
+    /** Replaces the tracked prefixes, and returns their counters in order. A known prefix keeps its counter. */
     List<PrefixCounter> set(List<String> prefixes) {
         Map<String, Scan> known = Arrays.stream(scans).collect(Collectors.toMap(scan -> scan.prefix, scan -> scan));
         scans = prefixes.stream()
@@ -48,7 +54,7 @@ final class MemoryCounters implements KeyTable.Observer {
         return Arrays.stream(scans).map(scan -> scan.counter).toList();
     }
 
-    /** See {@link Store#countSlice}. */
+    /** Advances the unfinished scans, starting with the one furthest behind, and returns whether work remains. */
     boolean countSlice(KeyTable table) {
         int part =
                 Arrays.stream(scans).mapToInt(scan -> scan.countedParts).min().orElse(KeyTable.PARTS);

@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 
 /** The records of one group commit, and the callbacks that wait for it. */
 public final class Batch {
+    /** The sequence number of the first record. The others follow without gaps. */
     private final long firstSequence;
     private final List<Record> records = new ArrayList<>();
     private final List<Waiter> waiters = new ArrayList<>();
@@ -21,6 +22,7 @@ public final class Batch {
         this.firstSequence = firstSequence;
     }
 
+    /** Whether the record fits within the batch limits. An empty batch accepts a record of any size. */
     boolean hasRoom(Record record, StorageSettings settings) {
         return records.size() < settings.batchRecords()
                 && (records.isEmpty() || bytes + record.line().length + 1 <= settings.batchBytes());

@@ -13,7 +13,10 @@ import java.util.Optional;
 final class DroppedSequences {
     private static final int MAX_RANGES = 1000;
 
+    /** The most recent failed ranges, disjoint and in ascending order. */
     private final Deque<Range> ranges = new ArrayDeque<>();
+
+    /** The end of the last range that was evicted, or 0. Outcomes up to here are unknown. */
     private long forgottenUpTo;
 
     private record Range(long first, long last, RuntimeException why) {}

@@ -51,8 +51,13 @@ public final class SegmentWriter {
     /** The format level for the headers of new segments. */
     private int level;
 
+    /** The open file of the current segment. */
     private DiskFile file;
+
+    /** The number of the current segment. */
     private long segment;
+
+    /** The file position of the next batch. Invariant: {@code offset <= fileEnd}, with only empty lines in between. */
     private long offset;
     /** The end of the preallocated space on disk. The event loop reads it while {@link #makeSpace} advances it. */
     private volatile long fileEnd;
@@ -65,9 +70,16 @@ public final class SegmentWriter {
      */
     private long averageBytes;
 
+    /** The number of the last batch written, which may not be durable yet. */
     private long lastCommit;
+
+    /** The number of the last batch whose fsync has returned. Invariant: {@code syncedCommit <= lastCommit}. */
     private volatile long syncedCommit;
+
+    /** Whether the current segment contains more than its header. */
     private boolean hasBatches;
+
+    /** The error that left the disk in an unknown state, if there has been one. It is never cleared. */
     private volatile Throwable broken;
 
     /** An operation on the log's files. */
@@ -181,7 +193,7 @@ public final class SegmentWriter {
      *     all of it
      * @param failed called if the state of the disk is unknown
      */
-    void overwrite(List<byte[]> lines, Consumer<Landed> landed, Runnable refused, Consumer<Throwable> failed) {
+    void overwrite(List<byte[]> lines, Consumer<Landed> onWritten, Runnable refused, Consumer<Throwable> failed) {
         byte[] batch = WalFormat.batch(lines, lastCommit + 1, syncedCommit, true);
         Invariant.check(offset + batch.length <= fileEnd, "a batch within the space", () -> batch.length + " bytes");
         long started = clock.nanoTime();
@@ -190,7 +202,7 @@ public final class SegmentWriter {
             public void landed() {
                 advance(batch.length);
                 syncedCommit = lastCommit;
-                landed.accept(new Landed(batch.length, clock.nanoTime() - started, true, Landed.NOT_SAMPLED));
+                onWritten.accept(new Landed(batch.length, clock.nanoTime() - started, true, Landed.NOT_SAMPLED));
             }
 
             @Override
@@ -348,7 +360,7 @@ public final class SegmentWriter {
         return unlessBroken(this::beginNext);
     }
 
-    /** Like {@link #rotate}, but also leaves a segment without batches. */
+    /** Like {@link #rotate}, but switches even if the current segment has no batches. */
     long leaveSegment() throws IOException {
         return raise(level);
     }

@@ -22,7 +22,7 @@ import java.util.function.LongConsumer;
 /**
  * The write-ahead log, with group commit. One batch at a time is in flight: it is written and fsynced by the background
  * thread, or asynchronously by the kernel for the event loop. Appends collect in the next batch, which starts when the
- * previous one has landed (completed). Recovery depends on this order: batch n+1 is never written before the fsync of
+ * previous one has completed. Recovery depends on this order: batch n+1 is never written before the fsync of
  * batch n has returned.
  */
 public final class Wal {
@@ -30,12 +30,21 @@ public final class Wal {
     private final Scheduler scheduler;
     private final StorageSettings settings;
     private final SegmentWriter writer;
+
+    /** Receives the free disk space after each preallocation. */
     private final LongConsumer room;
     private final Owner owner;
 
+    /** The batches that have not been started, oldest first. Only the last one accepts appends. */
     private final Deque<Batch> queued = new ArrayDeque<>();
+
+    /** The appends that failed. Every other append up to {@link #settledSequence} was committed. */
     private final DroppedSequences dropped = new DroppedSequences();
+
+    /** The tasks that wait for the log to become idle. */
     private final List<Runnable> whenIdle = new ArrayList<>();
+
+    /** The batch that is being written, or null. No batch is in flight during a rotation. */
     private Batch flying;
     /**
      * True while the kernel is writing a batch, even if the log has failed meanwhile and nothing waits for that batch.
@@ -45,18 +54,40 @@ public final class Wal {
     /** True while the background thread is preallocating space. */
     private boolean makingSpace;
 
+    /** True while a flush is scheduled, so that the appends of one event loop turn share it. */
     private boolean flushDue;
+
+    /** True while the background thread is executing the first of the {@link #rotations}. */
     private boolean rotating;
+
+    /** The unfinished segment switches, oldest first. They take priority over queued batches. */
     private final Deque<Rotation> rotations = new ArrayDeque<>();
+
+    /** The format level that new lines may use. It rises only once a segment of the new level exists. */
     private int level;
+
+    /** True after a fatal error, and never reset. A failed log has no pending appends. */
     private boolean failed;
+
+    /** The timer for the next fsync under {@link FsyncPolicy#INTERVAL}; null if none is scheduled. */
     private Scheduler.Cancellable syncTimer;
+
+    /** The sequence number of the next append. Sequence numbers count records, and restart at 1 with the process. */
     private long nextSequence = 1;
+
+    /**
+     * The last append that was committed or dropped. Each later append is pending: it is in the batch in flight or in a
+     * queued one. Always less than {@link #nextSequence}.
+     */
     private volatile long settledSequence;
+
+    /** The total encoded length of the pending appends. */
     private long pendingBytes;
-    /** Atomic because other threads read it to account for memory. */
+
+    /** The heap that the pending appends use. Atomic because other threads read it to account for memory. */
     private final AtomicLong pendingMemory = new AtomicLong();
 
+    /** The number of the last committed batch. Commit numbers count batches, and continue across restarts. */
     private long lastCommit;
 
     /** The log's callbacks to the storage engine. */
@@ -228,6 +259,7 @@ public final class Wal {
         }
     }
 
+    /** Commits a batch that has been written: applies it to the store, and then acknowledges its appends. */
     private void landed(Batch batch, SegmentWriter.Landed landed) {
         if (failed) {
             return;
@@ -253,6 +285,7 @@ public final class Wal {
         runIdleTasks();
     }
 
+    /** Handles a failed write. The log survives a full disk, but no other error. */
     private void crashed(Throwable cause) {
         if (cause instanceof DiskFullException full && !failed) {
             dropAll(full);
@@ -291,6 +324,7 @@ public final class Wal {
         runIdleTasks();
     }
 
+    /** Removes and returns all pending batches, and records their appends as dropped. */
     private List<Batch> takePending(KvorumException why) {
         List<Batch> batches = new ArrayList<>();
         if (flying != null) {
@@ -336,7 +370,7 @@ public final class Wal {
         rotate(new Rotation(writer::rotate, done, notDone));
     }
 
-    /** Like {@code rotate}, but also leaves a segment without batches, whose file may be damaged. */
+    /** Like {@code rotate}, but switches even if the current segment has no batches, as its file may be damaged. */
     public void leaveSegment(Runnable done, Consumer<Throwable> notDone) {
         rotate(new Rotation(writer::leaveSegment, segment -> done.run(), notDone));
     }

@@ -9,9 +9,17 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** Another member, as far as this one has read its keys. It keeps that member's subscriptions in the index. */
+/**
+ * The local view of another member. It mirrors that member's event bus subscriptions into the index.
+ *
+ * <p>A member stores its subscriptions in numbered segments, and its heartbeat lists the revision of each. Only the
+ * segments whose revision has advanced are fetched.
+ */
 final class RemoteMember {
-    /** A newcomer reads the segments of all members at once, and its calls must not wait in a queue until they time out. */
+    /**
+     * The limit on concurrent fetches from one member. A new member fetches from all others at once, and without a
+     * limit its requests would time out in the queue.
+     */
     private static final int SEGMENTS_AT_ONCE = 16;
 
     private final String id;
@@ -19,12 +27,24 @@ final class RemoteMember {
     private final SubscriptionIndex index;
     private final Consumer<Heartbeat> listener;
     private final Coalescer fetches = new Coalescer(this::fetchChanged);
+
+    /** The last fetched revision of each segment, by number. The index holds exactly their subscriptions. */
     private final Map<Integer, Segment> segments = new HashMap<>();
+
+    /** The heartbeat with the highest sequence number seen so far. */
     private Heartbeat heartbeat = Heartbeat.NONE;
+
+    /** Whether the last read of the heartbeat succeeded; true before the first. */
     private boolean isReadable = true;
+
+    /** Once true, late heartbeats and segments are ignored, so that they cannot restore any subscription. */
     private boolean hasLeft;
 
-    /** @param listener hears of each new heartbeat, before its subscriptions reach the index */
+    /**
+     * Creates the view without reading anything.
+     *
+     * @param listener receives each new heartbeat, before its subscriptions reach the index
+     */
     RemoteMember(String id, SharedStore store, SubscriptionIndex index, Consumer<Heartbeat> listener) {
         this.id = id;
         this.store = store;
@@ -36,19 +56,24 @@ final class RemoteMember {
         return heartbeat;
     }
 
-    /** Whether the store answered the last read of the heartbeat. If not, the member probably cannot write it either. */
+    /** Whether the last read of the heartbeat succeeded. If not, the member probably cannot write it either. */
     boolean isReadable() {
         return isReadable;
     }
 
-    /** Yields the same as {@link #accept}. */
+    /** Reads the member's heartbeat from the store, passes it to {@link #accept}, and yields that method's result. */
     Future<Boolean> read() {
         return store.get(Heartbeat.PREFIX + id)
                 .andThen(read -> isReadable = read.succeeded())
                 .map(read -> accept(Heartbeat.fromJson(read.value())));
     }
 
-    /** Starts to fetch the segments that have changed, and returns whether the heartbeat follows an earlier one. */
+    /**
+     * Records a heartbeat if it is new, and starts to fetch the segments that have changed.
+     *
+     * @return whether the heartbeat has advanced. The first one seen does not count, because a dead member may have
+     *     left it behind
+     */
     boolean accept(Heartbeat seen) {
         Heartbeat before = heartbeat;
         if (seen.sequence() > before.sequence() && !hasLeft) {
@@ -86,7 +111,7 @@ final class RemoteMember {
             return Future.succeededFuture();
         }
         int now = Math.min(SEGMENTS_AT_ONCE, numbers.size());
-        // A segment that cannot be read is tried again at the next heartbeat, and must not hide those after it.
+        // A segment that cannot be read is retried at the next heartbeat, and must not block those after it.
         return Future.join(
                         numbers.subList(0, now).stream().map(this::fetchSegment).toList())
                 .transform(fetched -> fetchAll(numbers.subList(now, numbers.size())));
