@@ -601,12 +601,10 @@ public final class Recovery {
     }
 
     private SegmentWriter repairTail(int level, boolean clean, boolean lostEnd) throws IOException {
-        TailRepair repair = new TailRepair(disk, clock, settings, level);
+        TailRepair repair = new TailRepair(disk, clock, settings, level, lostEnd);
         SegmentWriter writer =
                 lastScanned == null ? repair.create(1, lastCommit) : repair.repair(lastScanned, lastCommit, clean);
-        if (!lostEnd) {
-            notices.addAll(repair.notices());
-        }
+        notices.addAll(repair.notices());
         ObsoleteFiles.deleteSegmentsBefore(disk, firstSegment, notices::add);
         return writer;
     }

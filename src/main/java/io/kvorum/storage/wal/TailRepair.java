@@ -27,18 +27,21 @@ public final class TailRepair {
     private final Clock clock;
     private final StorageSettings settings;
     private final int level;
+    private final boolean lostWrites;
     private final List<String> notices = new ArrayList<>();
 
     /**
      * Prepares a repair.
      *
      * @param level the data directory's format level
+     * @param lostWrites whether the log is known to have lost acknowledged writes, which the notices must not deny
      */
-    public TailRepair(Disk disk, Clock clock, StorageSettings settings, int level) {
+    public TailRepair(Disk disk, Clock clock, StorageSettings settings, int level, boolean lostWrites) {
         this.disk = disk;
         this.clock = clock;
         this.settings = settings;
         this.level = level;
+        this.lostWrites = lostWrites;
     }
 
     /** Starts a new log. */
@@ -57,8 +60,8 @@ public final class TailRepair {
         if (!last.headerRead()) {
             notices.add("Removed " + last.name() + ", which was incomplete ("
                     + last.damage().reason()
-                    + ") because the node went down while creating it."
-                    + " No acknowledged writes were lost, unless the disk corrupted the file");
+                    + ") because the node went down while creating it"
+                    + noLossClaim());
             disk.delete(last.name());
             Durable.syncDirectory(disk);
             return create(last.segment(), lastCommit);
@@ -105,13 +108,16 @@ public final class TailRepair {
                 : ", and recovered " + closing.records() + (closing.records() == 1 ? " record" : " records")
                         + " from the incomplete batch";
         notices.add("Truncated " + last.name() + " at byte " + last.goodEnd() + " after an interrupted write" + kept
-                + ". "
                 + (settings.fsync() == FsyncPolicy.ALWAYS
-                        ? "No acknowledged writes were lost, unless the disk corrupted the file"
-                        : "Acknowledged writes may have been lost, because wal.fsync is not \"always\""));
+                        ? noLossClaim()
+                        : ". Acknowledged writes may have been lost, because wal.fsync is not \"always\""));
         file.truncate(last.goodEnd());
         // Sync before writing past the cut, so that a crash cannot bring the truncated part back after new bytes.
         Durable.sync(file, last.name());
+    }
+
+    private String noLossClaim() {
+        return lostWrites ? "" : ". No acknowledged writes were lost, unless the disk corrupted the file";
     }
 
     private void writeAgain(DiskFile file, SegmentScanner last) throws IOException {
