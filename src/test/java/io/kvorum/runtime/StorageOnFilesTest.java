@@ -110,7 +110,8 @@ class StorageOnFilesTest {
                         .write("key" + i, Value.text(value + i), null, Attributes.NONE, null, Window.ANY)
                         .sequence();
             }
-            engine.appender().whenDurable(last, failure -> result.complete(StorageRig.outcomeOf(failure)));
+            Future<Void> lastWrite = StorageRig.whenDurable(engine, last);
+            lastWrite.onComplete(done -> result.complete(lastWrite));
         });
         assertSucceeded(durable);
     }

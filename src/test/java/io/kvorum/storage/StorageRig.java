@@ -229,7 +229,7 @@ public final class StorageRig implements StorageListener {
         journal.minted(
                 appended.record(),
                 appended.record().versioned().siblings().get(0).dot());
-        engine.appender().whenDurable(appended.sequence(), failure -> journal.settled(appended.record(), outcomeOf(failure)));
+        journalOutcome(appended);
         return appended;
     }
 
@@ -254,7 +254,7 @@ public final class StorageRig implements StorageListener {
         Appended appended = engine.appender().merge(incoming);
         if (appended.sequence() != 0) {
             journal.appended(appended.record());
-            engine.appender().whenDurable(appended.sequence(), failure -> journal.settled(appended.record(), outcomeOf(failure)));
+            journalOutcome(appended);
         }
         return appended;
     }
@@ -263,10 +263,9 @@ public final class StorageRig implements StorageListener {
     public Future<Void> put(String key, String value) {
         try {
             Appended appended = append(key, value);
-            Promise<Void> durable = Promise.promise();
-            engine.appender().whenDurable(appended.sequence(), failure -> durable.handle(outcomeOf(failure)));
+            Future<Void> durable = whenDurable(engine, appended.sequence());
             settle();
-            return durable.future();
+            return durable;
         } catch (KvorumException e) {
             settle();
             return Future.failedFuture(e);
@@ -309,6 +308,21 @@ public final class StorageRig implements StorageListener {
         clock.advanceMillis(1_000);
         settle();
         return closed.future();
+    }
+
+    private void journalOutcome(Appended appended) {
+        engine.appender()
+                .whenDurable(
+                        appended.sequence(),
+                        () -> journal.settled(appended.record(), Future.succeededFuture()),
+                        failure -> journal.settled(appended.record(), Future.failedFuture(failure)));
+    }
+
+    /** Returns a future that completes when the append is durable or has failed. */
+    public static Future<Void> whenDurable(StorageEngine engine, long sequence) {
+        Promise<Void> durable = Promise.promise();
+        engine.appender().whenDurable(sequence, durable::complete, durable::fail);
+        return durable.future();
     }
 
     /** Converts the argument of an engine callback into an explicit success or failure. */

@@ -4,6 +4,7 @@ import static io.kvorum.testing.Futures.assertFailed;
 import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
@@ -142,11 +143,11 @@ class DiskTroubleTest {
             appended.add(rig.append("a", "does not fit".repeat(100)));
             appended.add(rig.append("a", "on top of it"));
             appended.add(rig.append("b", "beside it"));
-            appended.forEach(one -> rig.engine.appender().whenDurable(one.sequence(), outcomes::add));
+            appended.forEach(one -> rig.engine.appender().whenDurable(one.sequence(), () -> fail("The write was acknowledged"), outcomes::add));
             rig.settle();
             assertThat(outcomes).hasSize(3).allMatch(outcome -> code(outcome) == FailureCode.DISK_FULL);
             List<Throwable> late = new ArrayList<>();
-            appended.forEach(one -> rig.engine.appender().whenDurable(one.sequence(), late::add));
+            appended.forEach(one -> rig.engine.appender().whenDurable(one.sequence(), () -> fail("The write was acknowledged"), late::add));
             assertThat(late).isEqualTo(outcomes);
             assertThat(rig.value("a")).isEqualTo("before");
             assertThat(rig.engine.appender().isPending("a")).isFalse();
@@ -306,8 +307,8 @@ class DiskTroubleTest {
         List<Throwable> outcomes = new ArrayList<>();
         Appended flying = rig.append("a", "2");
         Appended queued = rig.append("b", "3");
-        rig.engine.appender().whenDurable(flying.sequence(), outcomes::add);
-        rig.engine.appender().whenDurable(queued.sequence(), outcomes::add);
+        rig.engine.appender().whenDurable(flying.sequence(), () -> fail("The write was acknowledged"), outcomes::add);
+        rig.engine.appender().whenDurable(queued.sequence(), () -> fail("The write was acknowledged"), outcomes::add);
         rig.settle();
         assertThat(outcomes).hasSize(2).allMatch(outcome -> code(outcome) == FailureCode.OUTCOME_UNKNOWN);
         assertThat(rig.fatal).hasMessageContaining("wal-1.ndjson");

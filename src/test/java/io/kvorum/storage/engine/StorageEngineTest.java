@@ -81,7 +81,7 @@ class StorageEngineTest {
     void nobody_is_told_durable_before_the_fsync() {
         List<String> events = new ArrayList<>();
         Appended appended = rig.append("k", "1");
-        rig.engine.appender().whenDurable(appended.sequence(), failure -> events.add("durable"));
+        rig.engine.appender().whenDurable(appended.sequence(), () -> events.add("durable"), failure -> {});
         assertThat(events).isEmpty();
         FaultyDisk crashed = disk.afterPowerLoss(() -> false);
         assertThat(StorageRig.start(crashed).value("k")).isNull();
@@ -341,11 +341,11 @@ class StorageEngineTest {
         Appended appended = rig.append("k", "1");
         rig.settle();
         AtomicReference<String> answer = new AtomicReference<>();
-        rig.engine.appender().whenDurable(appended.sequence(), failure -> answer.set("now: " + failure));
-        assertThat(answer).hasValue("now: null");
-        rig.engine.appender().whenDurable(0, failure -> answer.set("zero: " + failure));
-        assertThat(answer).hasValue("zero: null");
-        assertThatThrownBy(() -> rig.engine.appender().whenDurable(99, failure -> {}))
+        rig.engine.appender().whenDurable(appended.sequence(), () -> answer.set("now"), failure -> {});
+        assertThat(answer).hasValue("now");
+        rig.engine.appender().whenDurable(0, () -> answer.set("zero"), failure -> {});
+        assertThat(answer).hasValue("zero");
+        assertThatThrownBy(() -> rig.engine.appender().whenDurable(99, () -> {}, failure -> {}))
                 .isInstanceOf(IllegalStateException.class);
     }
 
@@ -353,10 +353,11 @@ class StorageEngineTest {
     void one_waiter_that_throws_does_not_keep_the_others_waiting() {
         List<String> told = new ArrayList<>();
         Appended appended = rig.append("k", "1");
-        rig.engine.appender().whenDurable(appended.sequence(), failure -> {
+        Runnable faulty = () -> {
             throw new IllegalStateException("a bug");
-        });
-        rig.engine.appender().whenDurable(appended.sequence(), failure -> told.add("second"));
+        };
+        rig.engine.appender().whenDurable(appended.sequence(), faulty, failure -> {});
+        rig.engine.appender().whenDurable(appended.sequence(), () -> told.add("second"), failure -> {});
         rig.settle();
         assertThat(told).containsExactly("second");
         assertThat(rig.notices).singleElement().asString().contains("a bug");
@@ -380,13 +381,13 @@ class StorageEngineTest {
                     throw new AssertionError(failure);
                 });
         StorageEngine engine = opened.get();
-        List<Throwable> outcomes = new ArrayList<>();
+        List<Appended> durable = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             Appended appended =
                     engine.appender().write("k", Value.text("v" + i), null, Attributes.NONE, null, Window.ANY);
-            engine.appender().whenDurable(appended.sequence(), outcomes::add);
+            engine.appender().whenDurable(appended.sequence(), () -> durable.add(appended), failure -> {});
         }
-        assertThat(outcomes).hasSize(10).containsOnlyNulls();
+        assertThat(durable).hasSize(10);
         assertThat(StorageRig.held(engine, "k")
                         .versioned()
                         .siblings()

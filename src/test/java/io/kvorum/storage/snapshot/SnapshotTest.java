@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
@@ -250,9 +251,9 @@ class SnapshotTest {
         untilFirstSegmentShrinks(store, small);
         assertThat(small.files()).as("a piece is gone, and no segment yet").containsKey("wal-1.ndjson");
         Appended late = store.append("late", "v");
-        List<Throwable> durable = new ArrayList<>();
-        store.engine.appender().whenDurable(late.sequence(), durable::add);
-        while (durable.isEmpty()) {
+        AtomicBoolean durable = new AtomicBoolean();
+        store.engine.appender().whenDurable(late.sequence(), () -> durable.set(true), failure -> {});
+        while (!durable.get()) {
             assertThat(store.background.runOne() || store.scheduler.runOne()).isTrue();
         }
         assertThat(segments(small)).isGreaterThan(2);
@@ -369,9 +370,9 @@ class SnapshotTest {
         StorageRig store = withManySegments(small);
         untilSnapshotBeforeShrinks(store, small);
         Appended late = store.append("late", "v");
-        List<Throwable> durable = new ArrayList<>();
-        store.engine.appender().whenDurable(late.sequence(), durable::add);
-        while (durable.isEmpty()) {
+        AtomicBoolean durable = new AtomicBoolean();
+        store.engine.appender().whenDurable(late.sequence(), () -> durable.set(true), failure -> {});
+        while (!durable.get()) {
             assertThat(store.background.runOne() || store.scheduler.runOne()).isTrue();
         }
         int piecesAfterIt = 0;

@@ -15,6 +15,7 @@ import io.kvorum.storage.engine.Appended;
 import io.kvorum.testing.FaultyDisk;
 import io.kvorum.testing.ManualBackground;
 import io.kvorum.version.Value;
+import io.vertx.core.AsyncResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -28,7 +29,7 @@ class OverwriteTest {
 
     private final FaultyDisk disk = FaultyDisk.overwritable();
     private final ManualBackground kernel = new ManualBackground();
-    private final List<Throwable> outcomes = new ArrayList<>();
+    private final List<AsyncResult<Void>> outcomes = new ArrayList<>();
     private StorageRig rig;
 
     @BeforeEach
@@ -41,7 +42,7 @@ class OverwriteTest {
 
     private void begin(String key, String value) {
         Appended appended = rig.append(key, value);
-        rig.engine.appender().whenDurable(appended.sequence(), outcomes::add);
+        StorageRig.whenDurable(rig.engine, appended.sequence()).onComplete(outcome -> outcomes.add(outcome));
         rig.settle();
     }
 
@@ -60,7 +61,7 @@ class OverwriteTest {
     private void stopDuringAnOverwrite() {
         begin("k", "1");
         disk.failSyncsOf("members.json.tmp"::equals);
-        rig.engine.metadata().replaceFile("members.json", new byte[] {'{', '}'}, outcomes::add);
+        rig.engine.metadata().replaceFile("members.json", new byte[] {'{', '}'}, failure -> outcomes.add(StorageRig.outcomeOf(failure)));
         rig.settle();
         assertThat(rig.fatal).isNotNull();
     }
@@ -76,7 +77,7 @@ class OverwriteTest {
         assertThat(outcomes).as("before the kernel has it on disk").isEmpty();
         assertThat(rig.value("k")).isNull();
         assertThat(kernel.runOne()).isTrue();
-        assertThat(outcomes).hasSize(1).containsOnlyNulls();
+        assertThat(outcomes).hasSize(1).allMatch(AsyncResult::succeeded);
         assertThat(rig.value("k")).isEqualTo("over");
         assertThat(disk.used()).as("it took no room").isEqualTo(length);
         StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
@@ -87,7 +88,7 @@ class OverwriteTest {
     void a_batch_that_does_not_fit_is_written_by_the_background_and_makes_space_for_others() {
         begin("k", "x".repeat(1_350));
         assertThat(kernel.waiting()).isZero();
-        assertThat(outcomes).hasSize(1).containsOnlyNulls();
+        assertThat(outcomes).hasSize(1).allMatch(AsyncResult::succeeded);
         begin("k", "y");
         assertThat(kernel.waiting()).isEqualTo(1);
     }
@@ -104,7 +105,7 @@ class OverwriteTest {
             assertThat(kernel.runOne()).as("whether batch " + i + " fitted in").isTrue();
             rig.settle();
         }
-        assertThat(outcomes).hasSize(4).containsOnlyNulls();
+        assertThat(outcomes).hasSize(4).allMatch(AsyncResult::succeeded);
         StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
         assertThat(next.value("k")).hasSize(100);
         assertThat(next.notices).isEmpty();
@@ -120,7 +121,7 @@ class OverwriteTest {
             }
         });
         begin("k", "1");
-        assertThat(outcomes).singleElement().satisfies(outcome -> assertThat(code(outcome))
+        assertThat(outcomes).singleElement().satisfies(outcome -> assertThat(code(outcome.cause()))
                 .isEqualTo(FailureCode.OUTCOME_UNKNOWN));
         assertThat(rig.fatal).isSameAs(cause);
         assertThat(assertFailed(rig.close())).isSameAs(cause);
@@ -140,7 +141,7 @@ class OverwriteTest {
         }
         kernel.runOne();
         write("k", "fits");
-        assertThat(outcomes).hasSize(3).containsOnlyNulls();
+        assertThat(outcomes).hasSize(3).allMatch(AsyncResult::succeeded);
     }
 
     @Test
@@ -163,7 +164,7 @@ class OverwriteTest {
         useHalfOfTheSpace();
         disk.limitTo(disk.used() - disk.files().get(LOG).length + rig.settings.segmentBytes());
         write("k", "while space is made up to the end of the segment");
-        assertThat(outcomes).hasSize(2).containsOnlyNulls();
+        assertThat(outcomes).hasSize(2).allMatch(AsyncResult::succeeded);
         assertThat(code(assertFailed(rig.put("k", "2")))).isEqualTo(FailureCode.DISK_FULL);
     }
 
@@ -173,7 +174,7 @@ class OverwriteTest {
         useHalfOfTheSpace();
         disk.limitTo(disk.used());
         Appended appended = rig.append("k", "lands before the background finds the disk full");
-        rig.engine.appender().whenDurable(appended.sequence(), outcomes::add);
+        StorageRig.whenDurable(rig.engine, appended.sequence()).onComplete(outcome -> outcomes.add(outcome));
         rig.scheduler.runOne();
         kernel.runOne();
         rig.settle();
@@ -185,7 +186,7 @@ class OverwriteTest {
         write("k", "second");
         write("k", "third");
 
-        assertThat(outcomes).hasSize(5).containsOnlyNulls();
+        assertThat(outcomes).hasSize(5).allMatch(AsyncResult::succeeded);
     }
 
     @Test
@@ -213,7 +214,7 @@ class OverwriteTest {
         assertThat(rig.batches).as("of the first write alone").hasSize(1);
         kernel.runOne();
         rig.settle();
-        assertThat(outcomes).hasSize(2).containsOnlyNulls();
+        assertThat(outcomes).hasSize(2).allMatch(AsyncResult::succeeded);
     }
 
     @Test
@@ -223,7 +224,7 @@ class OverwriteTest {
         kernel.runOne();
         assertThat(outcomes).as("a part of it is in the file").isEmpty();
         rig.settle();
-        assertThat(outcomes).hasSize(1).containsOnlyNulls();
+        assertThat(outcomes).hasSize(1).allMatch(AsyncResult::succeeded);
         StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
         assertThat(next.value("k")).hasSize(300);
     }
@@ -236,7 +237,7 @@ class OverwriteTest {
         kernel.runOne();
         rig.settle();
         assertThat(rig.fatal).isInstanceOf(FsyncFailedException.class).hasMessageContaining(LOG);
-        assertThat(outcomes).hasSize(2).allMatch(outcome -> code(outcome) == FailureCode.OUTCOME_UNKNOWN);
+        assertThat(outcomes).hasSize(2).allMatch(outcome -> code(outcome.cause()) == FailureCode.OUTCOME_UNKNOWN);
         assertThat(rig.value("k")).isNull();
         disk.failSyncsOf(name -> false);
         assertThat(assertFailed(rig.close())).as("a shutdown that was not clean").isInstanceOf(FsyncFailedException.class);
