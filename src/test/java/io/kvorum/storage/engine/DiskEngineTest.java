@@ -379,7 +379,7 @@ class DiskEngineTest {
 
         assertFailed(rig.snapshot());
 
-        assertThat(rig.fatal).isNotNull();
+        assertThat(rig.hasFatalError()).isTrue();
         journal.checkAgainst(rig.restart(disk.afterPowerLoss(() -> false)).opened().engine);
     }
 
@@ -398,7 +398,7 @@ class DiskEngineTest {
         StorageRig rig = filled(ON_DISK);
         rig.clock.advanceMillis(TableGuard.LONGEST_SCRUB_PAUSE_MILLIS);
         rig.settle();
-        assertThat(rig.fatal).isNull();
+        rig.assertNoFatalError();
 
         rig.tables.latest().damage(DiskEngineTest::isRowOfK3);
         rig.clock.advanceMillis(TableGuard.LONGEST_SCRUB_PAUSE_MILLIS);

@@ -246,7 +246,7 @@ class DiskTroubleTest {
         for (int i = 0; i < 10; i++) {
             assertSucceeded(rig.put("key" + i, "x".repeat(100)));
         }
-        assertThat(rig.fatal).isNull();
+        rig.assertNoFatalError();
         assertThat(disk.files()).doesNotContainKey("wal-2.ndjson");
         StorageRig crashed = rig.restart(disk.afterPowerLoss(() -> false)).opened();
         assertThat(crashed.notices).isEmpty();
@@ -267,7 +267,7 @@ class DiskTroubleTest {
         rig.put("a", "1");
         disk.refuseToOpen("wal-2.ndjson"::equals);
         assertFailed(rig.snapshot());
-        assertThat(rig.fatal).isNull();
+        rig.assertNoFatalError();
         assertSucceeded(rig.put("a", "2"));
         disk.refuseToOpen(name -> false);
         assertThat(assertSucceeded(rig.snapshot()).records()).isEqualTo(1);
@@ -379,7 +379,7 @@ class DiskTroubleTest {
         disk.failSyncsOf("wal-1.ndjson"::equals);
         rig.clock.advanceMillis(100);
         rig.settle();
-        assertThat(rig.fatal).isNotNull();
+        assertThat(rig.hasFatalError()).isTrue();
     }
 
     @Test
@@ -425,7 +425,7 @@ class DiskTroubleTest {
             rig.engine.metadata().replaceFile("cluster.json", new byte[] {2}, outcomes::add);
             rig.settle();
             assertThat(code(outcomes.get(1))).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
-            assertThat(rig.fatal).isNotNull();
+            assertThat(rig.hasFatalError()).isTrue();
             rig.engine.metadata().replaceFile("cluster.json", new byte[] {3}, outcomes::add);
             assertThat(code(outcomes.get(2))).isEqualTo(FailureCode.NOT_READY);
             assertThat(fresh.files().get("cluster.json")).isNotEqualTo(new byte[] {3});

@@ -53,7 +53,7 @@ class FileScrubTest {
     }
 
     private static void assertStartsWithAllWrites(StorageRig rig) {
-        assertThat(rig.fatal).isNull();
+        rig.assertNoFatalError();
         StorageRig next = rig.restart(rig.disk.afterPowerLoss(() -> false)).opened();
         rig.journal.checkAgainst(next.engine);
         assertThat(next.disk.files().get("cluster.json"))
@@ -184,6 +184,6 @@ class FileScrubTest {
         assertThat(rig.scrubErrors).isEqualTo(2);
         assertThat(rig.notices).singleElement().asString().contains("table-1 is corrupt", "--salvage");
         assertThat(rig.value("owner")).isEqualTo("alice");
-        assertThat(rig.fatal).isNull();
+        rig.assertNoFatalError();
     }
 }

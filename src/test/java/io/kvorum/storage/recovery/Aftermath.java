@@ -83,7 +83,7 @@ final class Aftermath {
         rig.appendSeen(key, valueOrNull);
         rig.settle();
         assertThat(rig.journal.waiting()).as("writes without an answer").isEmpty();
-        assertThat(rig.fatal).isNull();
+        rig.assertNoFatalError();
     }
 
     private StorageRig start(FaultyDisk disk) {

@@ -103,7 +103,7 @@ final class CrashMatrix {
             FaultyDisk disk = found.get();
             Journal journal = life.journal().copy();
             disk.losePowerAt(operation);
-            if (StorageRig.start(disk, settings, journal).engine != null) {
+            if (StorageRig.start(disk, settings, journal).isOpened()) {
                 return;
             }
             coverage.count("crash points in a recovery");
@@ -126,7 +126,7 @@ final class CrashMatrix {
         Journal journal = before.copy();
         Random random = new Random(seed + left.used());
         disk.losePowerAt(random.nextInt(12));
-        if (StorageRig.start(disk, settings, journal).engine == null) {
+        if (!StorageRig.start(disk, settings, journal).isOpened()) {
             coverage.count("crash points in a recovery after a crash in a recovery");
             aftermath(journal).powerCameBack(disk.afterPowerLoss(random));
         }

@@ -261,7 +261,7 @@ class DamageMatrixTest {
             for (int operation = 0; !whole; operation++) {
                 FaultyDisk crashing = damaged.disk();
                 crashing.losePowerAt(operation);
-                whole = start(damaged, crashing, true).engine != null;
+                whole = start(damaged, crashing, true).isOpened();
                 for (FaultyDisk left : PowerLosses.of(crashing, random, coverage)) {
                     try {
                         assertSalvagedAgain(damaged, left, expected);
@@ -276,7 +276,7 @@ class DamageMatrixTest {
 
     private void assertSalvagedAgain(Damaged damaged, FaultyDisk left, SortedMap<String, Record> expected) {
         StorageRig plain = start(damaged, FaultyDisk.holding(left.files()), false);
-        if (plain.engine == null) {
+        if (!plain.isOpened()) {
             assertThat(plain.refused().kind()).isEqualTo(Kind.CORRUPT);
             coverage.count("came to: it has to be salvaged again");
         } else {

@@ -75,7 +75,7 @@ final class Life {
                 }
                 rig.settle();
             }
-            stopped |= rig.fatal != null;
+            stopped |= rig.hasFatalError();
         }
     }
 
@@ -129,7 +129,7 @@ final class Life {
         if (crashed()) {
             return;
         }
-        if (diskHasTrouble && rig.engine == null) {
+        if (diskHasTrouble && !rig.isOpened()) {
             assertThat(rig.refused().kind()).isEqualTo(StorageException.Kind.IO);
             stopped = true;
             return;
@@ -173,7 +173,7 @@ final class Life {
         if (shutdown.succeeded()) {
             journal.allDurable();
         }
-        stopped = rig.fatal != null || shutdown.cause() instanceof FsyncFailedException;
+        stopped = rig.hasFatalError() || shutdown.cause() instanceof FsyncFailedException;
         return !stopped;
     }
 
@@ -238,7 +238,7 @@ final class Life {
     void waitForFsync() {
         rig.clock.advanceMillis(settings.fsyncIntervalMillis());
         rig.settle();
-        if (settings.fsync() == FsyncPolicy.INTERVAL && !crashed() && rig.fatal == null) {
+        if (settings.fsync() == FsyncPolicy.INTERVAL && !crashed() && !rig.hasFatalError()) {
             journal.allDurable();
         }
     }

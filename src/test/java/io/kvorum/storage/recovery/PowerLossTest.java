@@ -64,7 +64,7 @@ class PowerLossTest {
         disk.losePowerAt(operation);
         for (Consumer<StorageRig> day : LIFE) {
             StorageRig rig = StorageRig.start(disk, SMALL_SEGMENTS, journal);
-            if (rig.engine != null) {
+            if (rig.isOpened()) {
                 live(rig, day);
             }
             if (disk.isOff()) {
@@ -150,7 +150,7 @@ class PowerLossTest {
                 FaultyDisk copy = FaultyDisk.holding(crashed.files());
                 copy.losePowerAt(operation);
                 StorageRig rig = StorageRig.start(copy, SMALL_SEGMENTS, journal);
-                boolean wholeRecovery = rig.engine != null;
+                boolean wholeRecovery = rig.isOpened();
                 StorageRig next = StorageRig.start(copy.afterPowerLoss(random), SMALL_SEGMENTS, journal)
                         .opened();
                 journal.checkAgainst(next.engine);

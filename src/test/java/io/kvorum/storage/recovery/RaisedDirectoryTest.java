@@ -127,7 +127,7 @@ class RaisedDirectoryTest {
             for (FaultyDisk left : PowerLosses.of(life.disk(), new Random(seed), coverage)) {
                 StorageRig older = StorageRig.start(
                         FaultyDisk.holding(left.files()), BEFORE, life.journal().copy());
-                if (older.engine != null) {
+                if (older.isOpened()) {
                     life.journal().copy().recoveredAfterPowerLoss(older.engine);
                     coverage.count("opened");
                 } else {

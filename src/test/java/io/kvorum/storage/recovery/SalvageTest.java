@@ -229,9 +229,9 @@ class SalvageTest {
                 for (boolean survives : new boolean[] {false, true}) {
                     FaultyDisk crashing = FaultyDisk.holding(changed);
                     crashing.losePowerAt(operation);
-                    whole = StorageRig.start(crashing, StorageRig.salvaging(), rig.journal).engine != null;
+                    whole = StorageRig.start(crashing, StorageRig.salvaging(), rig.journal).isOpened();
                     StorageRig plain = rig.restart(crashing.afterPowerLoss(() -> survives));
-                    assertThat(plain.engine == null || plain.engine.metadata().lostRecords())
+                    assertThat(!plain.isOpened() || plain.engine.metadata().lostRecords())
                             .as("%s after a crash at operation %d", name, operation)
                             .isTrue();
                 }
@@ -252,7 +252,7 @@ class SalvageTest {
                 for (boolean survives : new boolean[] {false, true}) {
                     FaultyDisk crashing = FaultyDisk.holding(changed);
                     crashing.losePowerAt(operation);
-                    whole = StorageRig.start(crashing, StorageRig.salvaging(), rig.journal).engine != null;
+                    whole = StorageRig.start(crashing, StorageRig.salvaging(), rig.journal).isOpened();
                     FaultyDisk left = crashing.afterPowerLoss(() -> survives);
                     StorageRig.start(left, StorageRig.salvaging(), rig.journal).opened();
                     assertThat(left.files().values())

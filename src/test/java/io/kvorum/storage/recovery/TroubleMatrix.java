@@ -89,7 +89,7 @@ final class TroubleMatrix {
         assertThat(life.stopped()).as("stopped").isTrue();
         assertThat(life.journal().waiting()).as("writes without an answer").isEmpty();
         StorageRig rig = life.rig();
-        if (rig.engine == null) {
+        if (!rig.isOpened()) {
             coverage.count("came to: a start is refused");
             return;
         }
@@ -98,7 +98,7 @@ final class TroubleMatrix {
                         KvorumException.class, e -> assertThat(e.code()).isEqualTo(FailureCode.NOT_READY));
         life.journal().checkShown(rig.engine);
         assertFailed(rig.close());
-        if (rig.fatal != null) {
+        if (rig.hasFatalError()) {
             assertThat(life.disk().files().keySet()).doesNotContain(CleanMarker.FILE);
         }
         coverage.count("came to: the store stops");
@@ -162,7 +162,7 @@ final class TroubleMatrix {
             return;
         }
         coverage.count("came to: the store goes on");
-        assertThat(rig.fatal).isNull();
+        rig.assertNoFatalError();
         life.journal().checkShown(rig.engine);
         assertThat(life.journal().tookBack() && life.journal().knowsActor(rig.engine.actor()))
                 .as("the actor that minted what was taken back goes on")

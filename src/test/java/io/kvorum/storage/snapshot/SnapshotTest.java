@@ -476,7 +476,7 @@ class SnapshotTest {
         rig.append("late", "v");
         rig.settle();
 
-        assertThat(rig.fatal).isNotNull();
+        assertThat(rig.hasFatalError()).isTrue();
         assertThat(outcomes).hasSize(1).first().isInstanceOf(Throwable.class);
         assertThat(disk.openFiles()).as("the log's own file").isLessThanOrEqualTo(1);
         assertThat(disk.files()).doesNotContainKey(SnapshotWriter.TEMPORARY_FILE);
@@ -543,7 +543,7 @@ class SnapshotTest {
             assertThat(failures.size() + results.size()).isEqualTo(1);
             assertThat(failures).allMatch(failure -> failure instanceof DiskFullException);
             assertThat(disk.files()).doesNotContainKey(SnapshotWriter.TEMPORARY_FILE);
-            assertThat(rig.fatal).isNull();
+            rig.assertNoFatalError();
             disk.limitTo(Long.MAX_VALUE);
             StorageRig next = rig.restart(disk.afterPowerLoss(() -> true)).opened();
             assertThat(next.value("key1")).isEqualTo("r" + room);

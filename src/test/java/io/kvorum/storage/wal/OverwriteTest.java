@@ -63,7 +63,7 @@ class OverwriteTest {
         disk.failSyncsOf("members.json.tmp"::equals);
         rig.engine.metadata().replaceFile("members.json", new byte[] {'{', '}'}, failure -> outcomes.add(StorageRig.outcomeOf(failure)));
         rig.settle();
-        assertThat(rig.fatal).isNotNull();
+        assertThat(rig.hasFatalError()).isTrue();
     }
 
     private static FailureCode code(Throwable failure) {
