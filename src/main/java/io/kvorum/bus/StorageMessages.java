@@ -29,6 +29,7 @@ import io.kvorum.version.Value;
 import io.kvorum.version.Window;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -99,8 +100,8 @@ public sealed interface StorageMessages {
     /** Like {@link Merge}, for the records of key ranges that this node is taking over. */
     public record Receive(List<Record> records) implements StorageMessages, AboutKeys<MergeResults> {}
 
-    /** The outcome of a merge, with one entry per record: null for success, or the reason for the failure. */
-    public record MergeResults(List<KvorumException> failures) {}
+    /** The outcome of a merge: for each record in order, the failure that kept it from being stored, if any. */
+    public record MergeResults(List<Optional<KvorumException>> failures) {}
 
     /**
      * Reads this node's local records of several keys.

@@ -202,14 +202,13 @@ public final class FetchCodec {
      * Encodes the response body as a list of parts, so that no record is copied. The parts must not be modified.
      *
      * @param found one entry per key
-     * @param refusals one entry per key, which is null unless the read of that key is refused; or null if none is
-     *     refused
+     * @param refusals the refused reads, by the index of their key
      */
-    public static List<byte[]> encodeAnswer(List<Found> found, List<KvorumException> refusals) {
+    public static List<byte[]> encodeAnswer(List<Found> found, Map<Integer, KvorumException> refusals) {
         List<byte[]> parts = new ArrayList<>(2 * found.size());
         for (int i = 0; i < found.size(); i++) {
             Found one = found.get(i);
-            if (refusals != null && refusals.get(i) != null) {
+            if (refusals.containsKey(i)) {
                 parts.add(ResultLines.encode(refusals.get(i)));
             } else if (one.same()) {
                 parts.add(SAME);

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The wire format of a batch of records for a replica to store. The request has one record per line, as
@@ -85,8 +86,8 @@ public final class ReplicateCodec {
      */
     public static final class Batch {
         private final List<Record> good = new ArrayList<>();
-        /** One entry per line: null for a valid record, and otherwise what is wrong with it. */
-        private final List<KvorumException> failures = new ArrayList<>();
+        /** For each line, why it is invalid, if it is. */
+        private final List<Optional<KvorumException>> failures = new ArrayList<>();
 
         private Batch() {}
 
@@ -95,12 +96,12 @@ public final class ReplicateCodec {
                 Record record = RecordCodec.decode(line);
                 rules.key(record.key());
                 good.add(record);
-                failures.add(null);
+                failures.add(Optional.empty());
             } catch (MalformedRecordException e) {
-                failures.add(new KvorumException(
-                        e.checksumFailed() ? FailureCode.BAD_CHECKSUM : FailureCode.INVALID_REQUEST, e.getMessage()));
+                failures.add(Optional.of(new KvorumException(
+                        e.checksumFailed() ? FailureCode.BAD_CHECKSUM : FailureCode.INVALID_REQUEST, e.getMessage())));
             } catch (KvorumException e) {
-                failures.add(e);
+                failures.add(Optional.of(e));
             }
         }
 
@@ -114,12 +115,12 @@ public final class ReplicateCodec {
             return good;
         }
 
-        /** The result of each line, given the result of storing each valid record. Null means success. */
-        public List<KvorumException> results(List<KvorumException> merged) {
-            List<KvorumException> results = new ArrayList<>(failures.size());
+        /** Returns each line's failure, if any, given the outcome of storing each valid record. */
+        public List<Optional<KvorumException>> results(List<Optional<KvorumException>> merged) {
+            List<Optional<KvorumException>> results = new ArrayList<>(failures.size());
             int next = 0;
-            for (KvorumException failure : failures) {
-                results.add(failure != null ? failure : merged.get(next++));
+            for (Optional<KvorumException> failure : failures) {
+                results.add(failure.isPresent() ? failure : merged.get(next++));
             }
             return results;
         }
@@ -128,13 +129,13 @@ public final class ReplicateCodec {
     /**
      * Encodes the response body.
      *
-     * @param results one entry per record, which is null if the record was stored
+     * @param results each record's failure, if any
      */
-    public static byte[] encodeAnswer(List<KvorumException> results) {
+    public static byte[] encodeAnswer(List<Optional<KvorumException>> results) {
         List<byte[]> lines = new ArrayList<>(results.size());
         int length = 0;
-        for (KvorumException failure : results) {
-            byte[] line = failure == null ? OK : ResultLines.encode(failure);
+        for (Optional<KvorumException> failure : results) {
+            byte[] line = failure.map(ResultLines::encode).orElse(OK);
             lines.add(line);
             length += line.length;
         }

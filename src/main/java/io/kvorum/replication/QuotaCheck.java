@@ -87,8 +87,8 @@ final class QuotaCheck {
                         FailureCode.WRITE_QUORUM_UNAVAILABLE,
                         "Cannot check the quota because the key could not be read. " + failure.getMessage())))
                 .map(seen -> {
-                    // If the key was written after the repeat's id was issued, that may have been an earlier attempt.
-                    // The Paxos round then answers the repeat from its receipt.
+                    // If the key was written after the retry's id was issued, that may have been an earlier attempt.
+                    // The Paxos round then answers the retry from its receipt.
                     if (!isRepeat || !wasWrittenSince(request.attempt(), seen.versioned())) {
                         requireRoom(request, seen.versioned());
                     }

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -172,17 +173,17 @@ class BatchFuzzTest {
         public void accepted(byte[] body, Batch batch) {
             List<byte[]> lines = written(body);
             Verify.that(lines.size() <= MAX, "it has too many lines");
-            List<KvorumException> results =
-                    batch.results(Collections.nCopies(batch.good().size(), merged));
+            List<Optional<KvorumException>> results =
+                    batch.results(Collections.nCopies(batch.good().size(), Optional.of(merged)));
             Verify.equal(results.size(), lines.size());
             int good = 0;
             for (int i = 0; i < lines.size(); i++) {
                 Record record = record(lines.get(i));
                 if (record != null && isKey(record.key())) {
-                    Verify.that(results.get(i) == merged, "line " + i + " is good");
+                    Verify.that(results.get(i).equals(Optional.of(merged)), "line " + i + " is good");
                     Verify.equal(batch.good().get(good++).line(), lines.get(i));
                 } else {
-                    Verify.that(results.get(i) != merged, "line " + i + " is no record");
+                    Verify.that(!results.get(i).equals(Optional.of(merged)), "line " + i + " is no record");
                 }
             }
             Verify.equal(batch.good().size(), good);

@@ -38,7 +38,7 @@ class AttributesNodesTest extends NodesTest {
                 .pollDelay(Duration.ZERO)
                 .until(() -> {
                     MergeResults results = Futures.await(bus.ask(new Merge(List.of(record)), PATIENCE.toMillis()));
-                    return results.failures().get(0) == null;
+                    return results.failures().get(0).isEmpty();
                 });
     }
 

@@ -42,6 +42,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -99,8 +100,8 @@ class StorageVerticleTest {
                 Versions.first("small", "node2@1", 1, "x"),
                 Versions.first("large", "node2@1", 2, "x".repeat(3_000_000)));
         MergeResults results = await(bus.ask(new Merge(records), TIMEOUT_MILLIS));
-        assertThat(results.failures().get(0)).isNull();
-        assertThat(results.failures().get(1).code()).isEqualTo(FailureCode.DISK_FULL);
+        assertThat(results.failures().get(0)).isEmpty();
+        assertThat(results.failures().get(1).orElseThrow().code()).isEqualTo(FailureCode.DISK_FULL);
     }
 
     private void delete(String key) {
@@ -185,8 +186,8 @@ class StorageVerticleTest {
         MergeResults results = await(bus.ask(new MergeOfDeparted(offered), TIMEOUT_MILLIS));
 
         assertThat(results.failures())
-                .extracting(failure -> failure == null ? null : failure.code())
-                .containsExactly(FailureCode.INVALID_REQUEST, null, FailureCode.INVALID_REQUEST, null);
+                .extracting(failure -> failure.map(KvorumException::code))
+                .containsExactly(Optional.of(FailureCode.INVALID_REQUEST), Optional.empty(), Optional.of(FailureCode.INVALID_REQUEST), Optional.empty());
         assertThat(fetch(Long.MAX_VALUE, "old")).containsExactly(Found.NOTHING);
     }
 

@@ -118,7 +118,7 @@ class PeerLinkTest {
         Held held = new Held(record, new RecordDigest(1, 2));
         Future<Record> fetched = link.fetch("a", held, clock.nanoTime() + FAR);
         answer(Buffer.buffer(
-                FetchCodec.encodeAnswer(List.of(Found.PUT_OFF), null).get(0)));
+                FetchCodec.encodeAnswer(List.of(Found.PUT_OFF), Map.of()).get(0)));
         assertThat(fetched.isComplete()).isFalse();
         assertThat(calls.get(1).body())
                 .as("with what this node holds")

@@ -18,8 +18,8 @@ import io.kvorum.version.Record;
 import io.kvorum.version.RecordDigest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,9 +122,9 @@ class FetchCodecTest {
         assertThat(results.get(1).failed()).as("as what, when nothing is held?").isTrue();
     }
 
-    private static Buffer answer(List<Found> found, KvorumException... refusals) {
+    private static Buffer answer(List<Found> found, Map<Integer, KvorumException> refusals) {
         Buffer body = Buffer.buffer();
-        FetchCodec.encodeAnswer(found, refusals.length == 0 ? null : Arrays.asList(refusals))
+        FetchCodec.encodeAnswer(found, refusals)
                 .forEach(body::appendBytes);
         return body;
     }
@@ -134,9 +134,7 @@ class FetchCodecTest {
         Record record = Versions.first("a", "node1@1", 1, "v");
         Buffer body = answer(
                 List.of(Found.of(record), Found.NOTHING, Found.NOTHING),
-                null,
-                new KvorumException(FailureCode.NOT_READY, "still receiving"),
-                null);
+                Map.of(1, new KvorumException(FailureCode.NOT_READY, "still receiving")));
         assertThat(body)
                 .hasToString(new String(record.line(), UTF_8)
                         + "\n{\"ok\":false,\"code\":\"not_ready\",\"detail\":\"still receiving\"}\nnull\n");
@@ -155,7 +153,7 @@ class FetchCodecTest {
     @Test
     void a_record_that_the_peer_put_off_is_told_from_one_that_it_refused() {
         Buffer body =
-                answer(List.of(Found.PUT_OFF)).appendString("{\"ok\":false,\"code\":\"overloaded\",\"detail\":\"\"}\n");
+                answer(List.of(Found.PUT_OFF), Map.of()).appendString("{\"ok\":false,\"code\":\"overloaded\",\"detail\":\"\"}\n");
         List<Future<Record>> results = FetchCodec.decodeAnswer(body, asked("a", "b"));
         assertThat(results.get(0).cause()).isSameAs(FetchCodec.PUT_OFF);
         assertThat(results.get(1).cause())

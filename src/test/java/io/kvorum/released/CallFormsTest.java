@@ -52,9 +52,9 @@ import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The bodies of the calls between nodes: each is written as the released build writes it, and read as it meant it. */
@@ -139,7 +139,7 @@ class CallFormsTest {
                 .containsExactly(RECORD);
 
         String answer = "{\"ok\":true}\n" + REFUSED;
-        assertThat(text(ReplicateCodec.encodeAnswer(Arrays.asList(null, refusal))))
+        assertThat(text(ReplicateCodec.encodeAnswer(List.of(Optional.empty(), Optional.of(refusal)))))
                 .isEqualTo(answer);
         var results = ReplicateCodec.decodeAnswer(Buffer.buffer(answer), 2);
         assertThat(results.get(0).succeeded()).isTrue();
@@ -157,7 +157,7 @@ class CallFormsTest {
 
         String answer = "{\"same\":true}\nnull\n" + REFUSED;
         assertThat(text(FetchCodec.encodeAnswer(
-                        List.of(Found.SAME, Found.NOTHING, Found.NOTHING), Arrays.asList(null, null, refusal))))
+                        List.of(Found.SAME, Found.NOTHING, Found.NOTHING), Map.of(2, refusal))))
                 .isEqualTo(answer);
         var results = FetchCodec.decodeAnswer(Buffer.buffer(answer), asked);
         assertThat(results.get(0).result()).isEqualTo(RECORD);

@@ -38,10 +38,12 @@ import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The routes under {@code /internal/}, which serve the calls between nodes that {@link PeerCalls} defines. */
@@ -178,7 +180,7 @@ public final class InternalRoutes {
         return records;
     }
 
-    private Future<List<KvorumException>> merge(Exchange exchange, ReplicateCodec.Batch records, long deadline) {
+    private Future<List<Optional<KvorumException>>> merge(Exchange exchange, ReplicateCodec.Batch records, long deadline) {
         if (records.good().isEmpty()) {
             return Future.succeededFuture(records.results(List.of()));
         }
@@ -191,32 +193,32 @@ public final class InternalRoutes {
                     FailureCode.UNAVAILABLE,
                     "Node " + self + " cannot accept records because it is not yet a member of the cluster");
             return Future.succeededFuture(
-                    records.results(Collections.nCopies(records.good().size(), refusal)));
+                    records.results(Collections.nCopies(records.good().size(), Optional.of(refusal))));
         }
         // A joining node counts as a member: it sends no old records of its own, but its read repair carries those of
         // the members.
         boolean isMember =
                 sender == null || members.isNode(sender) || (readGate.trustsLeavers() && members.hasLeftByMove(sender));
-        List<KvorumException> refusals = new ArrayList<>(records.good().size());
+        List<Optional<KvorumException>> refusals = new ArrayList<>(records.good().size());
         List<Record> accepted = new ArrayList<>(records.good().size());
         for (Record record : records.good()) {
-            KvorumException refusal = sender == null ? null : readGate.copyRefusal(record.key()).orElse(null);
+            Optional<KvorumException> refusal = sender == null ? Optional.empty() : readGate.copyRefusal(record.key());
             refusals.add(refusal);
-            if (refusal == null) {
+            if (refusal.isEmpty()) {
                 accepted.add(record);
             }
         }
         BusMessage<MergeResults> merge = isMember ? new Merge(accepted) : new MergeOfDeparted(accepted);
         return bus.ask(merge, exchange.waitMillis(deadline)).map(merged -> {
-            Iterator<KvorumException> failures = merged.failures().iterator();
-            refusals.replaceAll(refusal -> refusal == null ? failures.next() : refusal);
+            Iterator<Optional<KvorumException>> failures = merged.failures().iterator();
+            refusals.replaceAll(refusal -> refusal.or(failures::next));
             return records.results(refusals);
         });
     }
 
-    private static Answer single(KvorumException failure) {
-        if (failure != null) {
-            throw failure;
+    private static Answer single(Optional<KvorumException> failure) {
+        if (failure.isPresent()) {
+            throw failure.get();
         }
         return Answer.json(ReplicateCodec.encodeStored());
     }
@@ -250,9 +252,12 @@ public final class InternalRoutes {
 
     private Future<Answer> answers(Exchange exchange, List<Wanted> wanted, long deadline) {
         // Check the gate before reading the records, so that data arriving in between cannot make the refusals wrong.
-        List<KvorumException> refusals = readGate.isClosed() ? new ArrayList<>(wanted.size()) : null;
-        if (refusals != null) {
-            wanted.forEach(one -> refusals.add(readGate.refusal(one.key()).orElse(null)));
+        Map<Integer, KvorumException> refusals = new HashMap<>();
+        if (readGate.isClosed()) {
+            for (int i = 0; i < wanted.size(); i++) {
+                int index = i;
+                readGate.refusal(wanted.get(i).key()).ifPresent(refusal -> refusals.put(index, refusal));
+            }
         }
         return fetch(exchange, wanted, deadline)
                 // Records may be missing because a layout switch has moved them to other nodes meanwhile.

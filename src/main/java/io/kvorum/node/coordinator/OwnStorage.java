@@ -229,9 +229,9 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
     }
 
     private static Future<Void> allMerged(StorageMessages.MergeResults merged) {
-        for (KvorumException refusal : merged.failures()) {
-            if (refusal != null) {
-                return Future.failedFuture(refusal);
+        for (Optional<KvorumException> failure : merged.failures()) {
+            if (failure.isPresent()) {
+                return Future.failedFuture(failure.get());
             }
         }
         return Future.succeededFuture();

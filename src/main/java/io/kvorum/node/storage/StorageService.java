@@ -382,7 +382,7 @@ public final class StorageService {
 
     /** Merges each record independently, and completes when all that were appended are durable or have failed. */
     private Future<StorageMessages.MergeResults> merge(List<Record> records, Function<Record, Appended> into) {
-        List<KvorumException> failures = new ArrayList<>(records.size());
+        List<Optional<KvorumException>> failures = new ArrayList<>(records.size());
         long[] sequences = new long[records.size()];
         long last = 0;
         for (Record record : records) {
@@ -390,13 +390,13 @@ public final class StorageService {
                 Appended appended = old.merge(record, into);
                 sequences[failures.size()] = appended.sequence();
                 last = Math.max(last, appended.sequence());
-                failures.add(null);
+                failures.add(Optional.empty());
             } catch (KvorumException refused) {
-                failures.add(refused);
+                failures.add(Optional.of(refused));
             }
         }
-        return durable(last).transform((done, failure) -> {
-            if (failure != null) {
+        return durable(last).transform(result -> {
+            if (result.failed()) {
                 tellApart(failures, sequences);
             }
             return Future.succeededFuture(new StorageMessages.MergeResults(failures));
@@ -411,12 +411,12 @@ public final class StorageService {
      * Gives each record its own outcome. A full disk may have dropped the last record after earlier ones were
      * committed.
      */
-    private void tellApart(List<KvorumException> failures, long[] sequences) {
+    private void tellApart(List<Optional<KvorumException>> failures, long[] sequences) {
         for (int i = 0; i < sequences.length; i++) {
             int at = i;
-            if (failures.get(at) == null) {
+            if (failures.get(at).isEmpty()) {
                 // The outcome is known by now, so the callback runs immediately.
-                appender.whenDurable(sequences[at], () -> {}, failure -> failures.set(at, (KvorumException) failure));
+                appender.whenDurable(sequences[at], () -> {}, failure -> failures.set(at, Optional.of((KvorumException) failure)));
             }
         }
     }

@@ -47,9 +47,9 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -80,7 +80,7 @@ class InternalRoutesTest {
         api.asked.clear();
         api.incarnations = null;
         api.storage = message -> Future.succeededFuture(
-                new MergeResults(Collections.nCopies(((Merge) message).records().size(), null)));
+                new MergeResults(Collections.nCopies(((Merge) message).records().size(), Optional.empty())));
         api.coordinator = message -> Future.succeededFuture(null);
     }
 
@@ -143,7 +143,7 @@ class InternalRoutesTest {
     @Test
     void bad_lines_do_not_hold_up_the_good_ones() {
         api.storage = message -> Future.succeededFuture(new MergeResults(
-                Arrays.asList(null, new KvorumException(FailureCode.CLOCK_SKEW, "too far \"ahead\""))));
+                List.of(Optional.empty(), Optional.of(new KvorumException(FailureCode.CLOCK_SKEW, "too far \"ahead\"")))));
         String damaged = lines(record("b")).replace("value of b", "value of B");
         RawHttp.Answer answer = replicate(lines(record("a")) + damaged + lines(record("c")));
         String[] results = answer.text().split("\n", -1);
@@ -169,7 +169,7 @@ class InternalRoutesTest {
     @Test
     void a_single_record_that_fails_is_the_problem_itself() {
         api.storage = message -> Future.succeededFuture(
-                new MergeResults(List.of(new KvorumException(FailureCode.CLOCK_SKEW, "too far"))));
+                new MergeResults(List.of(Optional.of(new KvorumException(FailureCode.CLOCK_SKEW, "too far")))));
         String[] headers = {"Content-Type", "application/json", CLUSTER, "kvorum"};
         RawHttp.Answer skewed =
                 api.sendBytes("POST", "/internal/replicate", record("a").line(), headers);
@@ -495,7 +495,7 @@ class InternalRoutesTest {
 
     @Test
     void what_a_node_offers_that_has_left_is_merged_apart() {
-        api.storage = message -> Future.succeededFuture(new MergeResults(Collections.singletonList(null)));
+        api.storage = message -> Future.succeededFuture(new MergeResults(List.of(Optional.empty())));
         replicate(lines(record("a")), "X-Kvorum-Node", "node2");
         assertThat(api.lastAsked(Merge.class).records()).containsExactly(record("a"));
 

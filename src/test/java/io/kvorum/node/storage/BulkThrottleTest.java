@@ -93,7 +93,7 @@ class BulkThrottleTest {
 
     private void assertPageFindsTheDiskFull() {
         assertThat(receive("b").result().failures())
-                .extracting(KvorumException::code)
+                .extracting(failure -> failure.orElseThrow().code())
                 .containsExactly(FailureCode.DISK_FULL);
     }
 

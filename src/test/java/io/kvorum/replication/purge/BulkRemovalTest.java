@@ -41,6 +41,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.LongPredicate;
@@ -248,7 +249,7 @@ class BulkRemovalTest {
         Record dropped = Record.of(value.key(), value.versioned().withoutValues(any -> true));
         Record promise = Record.of("promise", Versioned.barringRoundsUpTo(HybridTimestamp.ofMillis(now())));
         ask(new RaiseLevel(Level.INDEPENDENT_RANGES.number()));
-        assertThat(ask(new Receive(List.of(dropped, promise))).failures()).containsOnlyNulls();
+        assertThat(ask(new Receive(List.of(dropped, promise))).failures()).containsOnly(Optional.empty());
         begin();
 
         finish();

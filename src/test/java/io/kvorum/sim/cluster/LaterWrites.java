@@ -87,7 +87,7 @@ public final class LaterWrites {
         }
 
         private void took(SimNode node, Future<MergeResults> merged) {
-            if (merged.failed() || merged.result().failures().get(0) != null) {
+            if (merged.failed() || merged.result().failures().get(0).isPresent()) {
                 again(node);
                 return;
             }

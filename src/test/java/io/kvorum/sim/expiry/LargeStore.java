@@ -15,6 +15,7 @@ import io.kvorum.version.Record;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
@@ -83,7 +84,7 @@ final class LargeStore {
             assertThat(script.ask(node, new StorageMessages.Receive(part))
                             .result()
                             .failures())
-                    .containsOnlyNulls();
+                    .containsOnly(Optional.empty());
         }
     }
 }

@@ -284,7 +284,7 @@ public final class Script {
 
     /** Delivers a delayed hint or repair, and returns the replica's refusal, if any. */
     Optional<KvorumException> copyLate(SimNode to, Record copy) {
-        return Optional.ofNullable(answer(to, new StorageMessages.Merge(List.of(copy))).failures().get(0));
+        return answer(to, new StorageMessages.Merge(List.of(copy))).failures().get(0);
     }
 
     /** Sends a message to a node, and waits for its response, which must be a success. */
