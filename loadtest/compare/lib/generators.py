@@ -12,19 +12,15 @@ from machine import Failure, run_client
 WRK = Path(__file__).resolve().parent.parent / "wrk"
 # A request that takes longer counts as failed.
 TIMEOUT_SECONDS = 10
-PUTS = {"PUT": 100, "GET": 0, "90/10": 10, "LIST": 0, "EXPIRE": 100, "BATCH": 100, "CREATE": 100, "CREATE_EXPIRING": 100, "ADD": 100}
-PUTS["ADD_TO_ONE"] = 100
+PUTS = {"PUT": 100, "GET": 0, "90/10": 10, "LIST": 0, "EXPIRE": 100, "BATCH": 100, "CREATE": 100, "CREATE_EXPIRING": 100, "ADD_TO_ONE": 100}
 # Keys of a page, writes of a batch, and how long values last that expire.
 PAGE_KEYS = 1000
 BATCH_KEYS = 100
 TTL_SECONDS = 60
 WRK_ARGUMENTS = {"LIST": [f"page={PAGE_KEYS}"], "EXPIRE": [f"query=?ttl={TTL_SECONDS}s"], "BATCH": [f"batch={BATCH_KEYS}"], "CREATE": ["create=1"]}
 WRK_ARGUMENTS["CREATE_EXPIRING"] = WRK_ARGUMENTS["CREATE"] + WRK_ARGUMENTS["EXPIRE"]
-WRK_ARGUMENTS["ADD"] = WRK_ARGUMENTS["ADD_TO_ONE"] = ["add=1"]
-ETCD_FLAGS = {"CREATE": ["-create"], "ADD": ["-add"], "ADD_TO_ONE": ["-add"]}
-# The pages of spring/Shop.java.
-PUTS.update(LOGGED_IN=0, CACHE_HIT=0)
-WRK_ARGUMENTS.update(LOGGED_IN=["login=/me"], CACHE_HIT=["path=/products/"])
+WRK_ARGUMENTS["ADD_TO_ONE"] = ["add=1"]
+ETCD_FLAGS = {"CREATE": ["-create"], "ADD_TO_ONE": ["-add"]}
 # Each run that creates keys needs names that no other had.
 RUNS = itertools.count()
 # More than any run creates.

@@ -27,17 +27,14 @@ import memory
 import network
 import operations
 import own_clients
-import repair
 import security
 import sessions
-import spring
 import stall
 import start
 import startup
 import throughput
 import turns
 import vertx_client
-import watch
 import ycsb
 import ycsb_rows
 from machine import Failure, Stage, describe
@@ -58,10 +55,7 @@ MODES = {
     "first-minute": first_minute,
     "startup": startup,
     "cores": cores,
-    "watch": watch,
-    "repair": repair,
     "sessions": sessions,
-    "spring": spring,
     "idempotency": idempotency,
     "builds": builds,
     "members": members,
@@ -176,7 +170,7 @@ def parser():
     add("--value-bytes", type=positive, metavar="N", help="of each value (default: 100)")
     add("--growth-keys", type=positives, metavar="N,N", help="the sizes of the node in growth (default: 1000000,5000000)")
     add("--minutes", type=positive, metavar="N", help="of sessions and idempotency (default: 12)")
-    add("--memory-mib", type=positive, metavar="N", help="the limit of a node in memory, disk, operations, engines and repair (default: 1024)")
+    add("--memory-mib", type=positive, metavar="N", help="the limit of a node in memory, disk, operations and engines (default: 1024)")
     add("--data-mib", type=positive, metavar="N", help="of the values in disk (default: 10240) and operations (default: 1024)")
     add("--application", action="store_true", help="of operations: counts the failed calls of a light application beside them")
     add("--keep", type=Path, metavar="DIR", help="of operations: keeps the loaded data directories there, and starts later runs from them")
@@ -198,7 +192,6 @@ def parser():
     add("--archive", type=Path, help=argparse.SUPPRESS)
     add("--etcd", type=Path, help=argparse.SUPPRESS)
     add("--cassandra", type=Path, help=argparse.SUPPRESS)
-    add("--spring", type=Path, help=argparse.SUPPRESS)
     add("--ycsb", type=Path, help=argparse.SUPPRESS)
     add("--print-needs", action="store_true", help=argparse.SUPPRESS)
     return root
@@ -280,9 +273,8 @@ def needs(options):
     """What the shell script has to build besides Kvorum."""
     chosen = any(name.startswith("etcd") for name in options.subjects)
     asked = chosen and options.mode in ("compare", "ycsb", "first-minute", "stall", "own-clients")
-    etcd = ["etcd"] if asked or options.mode in ("watch", "all") else []
-    libraries = [mode for mode in ("spring", "ycsb") if options.mode in (mode, "all")]
-    libraries += ["ycsb"] if options.mode == "first-minute" else []
+    etcd = ["etcd"] if asked or options.mode == "all" else []
+    libraries = ["ycsb"] if options.mode in ("ycsb", "first-minute", "all") else []
     archive = [] if options.mode in ("operations", "start", "first-calls") else ["archive"]
     return archive + etcd + libraries + (["cassandra"] if "cassandra-3" in options.subjects and options.mode in ("stall", "own-clients", "operations", "all") else [])
 
@@ -344,7 +336,7 @@ class Context:
 
 def told(options):
     """The options as they go into the results."""
-    hidden = ("print_needs", "classes", "archive", "baseline", "etcd", "cassandra", "spring", "ycsb", "mode")
+    hidden = ("print_needs", "classes", "archive", "baseline", "etcd", "cassandra", "ycsb", "mode")
     return {
         name: value if isinstance(value, (int, float, str, list)) or value is None else str(value)
         for name, value in vars(options).items()

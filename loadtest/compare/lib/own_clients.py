@@ -27,20 +27,8 @@ class KvorumDisk3(Kvorum3):
         return [*super().command(index), "--set", "storage.engine=disk"]
 
 
-class KvorumQuotas3(Kvorum3):
-    """Ten quotas, of which one covers the keys of PUT and is never reached."""
-
-    name = "kvorum-quotas-3"
-    title = "Kvorum with ten quotas, 3 nodes"
-    prefix = "quotas-"
-
-    def command(self, index: int) -> list[Any]:
-        quotas = [*(f"app{number}:=5%" for number in range(9)), "key-=50%"]
-        return [*super().command(index), "--set", f"storage.quotas={','.join(quotas)}"]
-
-
 # The ratios are those of the first to each of the others.
-SUBJECTS = (Kvorum3, KvorumDisk3, KvorumQuotas3, Etcd3, Cassandra3)
+SUBJECTS = (Kvorum3, KvorumDisk3, Etcd3, Cassandra3)
 OPS = ("PUT", "GET", "CREATE", "ADD_TO_ONE")
 # Cassandra has only the first group.
 GROUPS = (("PUT", "GET", "CREATE"), ("ADD_TO_ONE",))

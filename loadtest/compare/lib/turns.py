@@ -35,11 +35,6 @@ def measure(pair, options, rounds):
             rounds.setdefault(load, []).extend(rounds_of(pair, (load, load), options))
 
 
-def in_turns(pair, loads, options):
-    """Measures both and returns the cell."""
-    return cell_of([subject.name for subject in pair], loads[0], rounds_of(pair, loads, options))
-
-
 def rounds_of(pair, loads, options):
     """Each round measures one right after the other."""
     load = loads[0]

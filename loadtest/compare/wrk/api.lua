@@ -82,24 +82,4 @@ function api.batches(given)
   end
 end
 
--- A function from a number to a GET of the path with that number appended.
-function api.numbered(given)
-  local line, rest = head(given, 'GET', given.path, '')
-  return function(number)
-    return line .. number .. rest
-  end
-end
-
--- A function from a number to a GET with the cookie in that line of the cookiefile.
-function api.logged_in(given)
-  local line, rest = head(given, 'GET', given.login, '')
-  local requests = {}
-  for cookie in io.lines(given.cookiefile) do
-    table.insert(requests, line .. rest:sub(1, -3) .. 'Cookie: ' .. cookie .. '\r\n\r\n')
-  end
-  return function(number)
-    return requests[number]
-  end
-end
-
 return api

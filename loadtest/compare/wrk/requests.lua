@@ -4,7 +4,6 @@
 --
 -- puts is the percentage of PUTs among the requests. With a page the others are lists of so many keys, and with a batch the PUTs
 -- write so many. With create each PUT is of a new key, on the condition that it is absent. With add each one adds to the same key.
--- With path=PATH, or login=PATH and cookiefile=FILE, the GETs ask for the pages of an application.
 -- With a rate there are so many requests a second, as long as there is a
 -- connection that waits for no answer; without one each connection asks again as soon as it is answered.
 
@@ -32,8 +31,6 @@ function init(args)
   local given = api.arguments(args)
   put, get = api.requests(given)
   get = given.page and api.pages(given) or get
-  get = given.path and api.numbered(given) or get
-  get = given.login and api.logged_in(given) or get
   put = given.batch and api.batches(given) or put
   put = given.add and api.adds(given) or put
   create = given.create
