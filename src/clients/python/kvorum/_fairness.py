@@ -66,18 +66,14 @@ class Turns:
         *,
         since: float,
         deadline: Deadline,
-        duration: Callable[[], float] = lambda: math.inf,
         ticket: Ticket | None = None,
     ) -> T:
-        """Runs `work`, and tells it whether its turn came before the deadline or a refusal.
-
-        After the `duration`, the next turn begins although this one goes on.
-        """
+        """Runs `work`, and tells it whether its turn came before the deadline or a refusal."""
         waiter = _Waiter(since, Condition(self._transport.runtime))
         ticket = ticket or Ticket()
         ticket.turn_changed = waiter.changed
         try:
-            has_turn = await self._wait(key, waiter, deadline, duration, ticket)
+            has_turn = await self._wait(key, waiter, deadline, ticket)
             result = await work(has_turn)
             self._leave(key, waiter)
         except BaseException:
@@ -86,14 +82,15 @@ class Turns:
             raise
         return result
 
-    async def _wait(
-        self,
-        key: str,
-        waiter: _Waiter,
-        deadline: Deadline,
-        duration: Callable[[], float],
-        ticket: Ticket,
-    ) -> bool:
+    def hold_until(self, key: str, ticket: Ticket, time: float) -> None:
+        """Lets the next turn begin at this time, even if the turn of this ticket goes on."""
+        with self._transport.mutex:
+            queue = self._queues.get(key)
+            if queue and queue.holder and queue.holder.changed is ticket.turn_changed:
+                queue.held_until = time
+                self._notify_first(key, queue)
+
+    async def _wait(self, key: str, waiter: _Waiter, deadline: Deadline, ticket: Ticket) -> bool:
         def starts_at() -> float:
             return queue.held_until if queue.waiters[0] is waiter else math.inf
 
@@ -109,7 +106,7 @@ class Turns:
                 if now() >= start:
                     queue.holder = waiter
                     # The deadline also ends a turn whose holder was interrupted while it left.
-                    queue.held_until = min(now() + duration(), deadline.time)
+                    queue.held_until = deadline.time
                     queue.waiters.remove(waiter)
                     self._notify_first(key, queue)
                     return True

@@ -19,7 +19,7 @@ from ._values import Entry, ExactNumbers, decode_entry, encode_value
 DELETE: Final = object()
 """What the function of an update returns to delete the key."""
 
-# The seconds for which an update delays the client's next one of its key.
+# The seconds for which an update's function may delay the client's next update of its key.
 _TURN = 0.2
 _SHORTEST_RETRY_PAUSE = 0.001
 
@@ -50,7 +50,6 @@ class Update:
         self._deadline = Deadline(self._timeout)
         self._pacing = session.update_pacing[key]
         self._turn = _TURN
-        self._pause = 0.0
         self._attempted_at = now()
 
     async def run(self) -> Any:
@@ -68,7 +67,6 @@ class Update:
                     self._attempt,
                     since=waiting_since,
                     deadline=self._deadline,
-                    duration=self._plan_turn,
                     ticket=self._ticket,
                 )
             except (ConditionFailedError, UnavailableError) as error:
@@ -99,10 +97,13 @@ class Update:
             conflict.problem,
         )
 
-    def _plan_turn(self) -> float:
-        """The length of the turn. The pause for rivals is part of it, so the whole queue waits."""
-        self._pause = min(self._pacing.take_pause(now()), self._deadline.remaining() / 4)
-        return self._pause + self._turn
+    async def _call_function(self, old: Any) -> Any:
+        """Only the function has a time limit, or a client's updates would collide on slow links."""
+        turns = self._session.update_turns
+        turns.hold_until(self._key, self._ticket, min(now() + self._turn, self._deadline.time))
+        new = await self._session.runtime.call_application(self._change, old)
+        turns.hold_until(self._key, self._ticket, self._deadline.time)
+        return new
 
     async def _attempt(self, has_turn: bool) -> Any:
         self._deadline.leave_queue()
@@ -111,13 +112,15 @@ class Update:
                 "The update was not applied: it timed out behind this client's other updates of "
                 "the key"
             )
-        await self._session.runtime.sleep(self._pause)
+        # The pause for rivals is part of the turn, so the whole queue waits.
+        pause = min(self._pacing.take_pause(now()), self._deadline.remaining() / 4)
+        await self._session.runtime.sleep(pause)
         self._attempted_at = now()
         numbers = await self._read()
         entry = decode_entry(numbers.document) if numbers else None
         # The function may change its argument, and may run again.
         old = copy.deepcopy(entry.value if entry else self._default)
-        new = await self._session.runtime.call_application(self._change, old)
+        new = await self._call_function(old)
         if new is None and old is not None:
             raise TypeError(
                 "The function of update() returned None. "

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -40,7 +41,7 @@ public final class Update {
     private static final Backoff BACKOFF = new Backoff(4, 200, ENTROPY);
 
     /**
-     * How long the first turn may delay other updates. The time doubles whenever it was too short, so that a slow
+     * How long the function may delay other updates. The time doubles whenever it was too short, so that a slow
      * function finishes too.
      */
     private static final long HOLD_MILLIS = 200;
@@ -102,7 +103,7 @@ public final class Update {
          * Waits for a turn. Fails with an {@link UnavailableException} if the turn does not come in time.
          *
          * @param queuedNanos when the update first queued; the earliest gets the next turn
-         * @param holdMillis how long the turn may delay other updates
+         * @param holdMillis how long the application's function may delay other updates
          */
         Future<Turn> take(String key, long queuedNanos, long waitMillis, long holdMillis);
     }
@@ -114,6 +115,11 @@ public final class Update {
          */
         default State inherited() {
             return null;
+        }
+
+        /** Runs the application's function, under the turn's time limit. */
+        default Future<Value> runFunction(Supplier<Future<Value>> function) {
+            return function.get();
         }
 
         /**
@@ -174,7 +180,7 @@ public final class Update {
         // The work runs inside compose, so that the turn ends whatever is thrown.
         Future.succeededFuture(turn.inherited())
                 .compose(inherited -> inherited != null ? Future.succeededFuture(inherited) : read())
-                .compose(this::change)
+                .compose(before -> change(turn, before))
                 .onComplete(ended -> {
                     if (!turn.end(known, outcome)) {
                         // A slow function must not take every other turn.
@@ -198,9 +204,9 @@ public final class Update {
     }
 
     @SuppressWarnings("ReferenceEquality") // an equal value is written, since it may be meant to get a new expiry
-    private Future<Value> change(State before) {
+    private Future<Value> change(Turn turn, State before) {
         known = before;
-        return change.apply(before.value())
+        return turn.runFunction(() -> change.apply(before.value()))
                 .compose(after -> after == before.value()
                         ? Future.succeededFuture(after)
                         : write(before, after).andThen(this::noteOutcome));

@@ -4,6 +4,7 @@ import io.kvorum.client.protocol.Exceptions;
 import io.kvorum.client.protocol.Failure;
 import io.kvorum.client.transport.ClientClock;
 import io.kvorum.failure.FailureCode;
+import io.kvorum.version.Value;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -17,6 +18,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The per-key queues in which one client's {@link Update}s take turns. Without them, all but one of the concurrent
@@ -24,8 +26,9 @@ import java.util.function.LongSupplier;
  *
  * <ol>
  *   <li>Turns only save work. The condition of each write is what keeps updates atomic.
- *   <li>If other updates are waiting, a turn ends after its time limit, even if its update continues. So a function
- *       that hangs, or that waits for another update of its key, delays the others but cannot block them.
+ *   <li>If other updates are waiting, a turn ends when its function exceeds a time limit. So a function that hangs, or
+ *       that waits for another update of its key, delays the others but cannot block them. Requests have their own
+ *       timeouts and do not count, or a client's updates would conflict with each other on a slow link.
  *   <li>A turn inherits the state that the previous turn read or wrote, but only if that request was sent after the
  *       inheriting update began to wait. The key then had that state during the update's own call, which is what a
  *       linearizable read guarantees.
@@ -80,8 +83,11 @@ public final class UpdateQueues implements Update.Turns {
         /** When the ticket began to wait, and later when its turn began. */
         private long sinceNanos = nanoTime.getAsLong();
 
-        /** The timer that ends the wait, and later the turn; null during a turn for which no other update waits. */
+        /** The timer that ends the wait, and later the turn; null during a turn unless its function delays another update. */
         private Timer timer;
+
+        private boolean isInFunction;
+        private long functionSinceNanos;
 
         private Context context;
         private Update.State inherited;
@@ -97,6 +103,12 @@ public final class UpdateQueues implements Update.Turns {
         @Override
         public Update.State inherited() {
             return inherited;
+        }
+
+        @Override
+        public Future<Value> runFunction(Supplier<Future<Value>> function) {
+            enterFunction(this);
+            return function.get().andThen(ended -> leaveFunction(this));
         }
 
         @Override
@@ -171,10 +183,30 @@ public final class UpdateQueues implements Update.Turns {
                         + " Reduce concurrency or increase the timeout")));
     }
 
+    private synchronized void enterFunction(Ticket holder) {
+        holder.isInFunction = true;
+        holder.functionSinceNanos = nanoTime.getAsLong();
+        if (!holder.queue.waiters.isEmpty()) {
+            limitTurn(holder);
+        }
+    }
+
+    private synchronized void leaveFunction(Ticket ticket) {
+        ticket.isInFunction = false;
+        ticket.cancelTimer();
+    }
+
     private void limitTurn(Ticket holder) {
-        if (holder != null && holder.timer == null) {
-            holder.timer = timer(holder.holdMillis - TimeUnit.NANOSECONDS.toMillis(holder.elapsedNanos()));
-            holder.timer.onComplete(firedOrCancelled -> endTurn(holder, null, Update.Outcome.NONE));
+        if (holder != null && holder.isInFunction && holder.timer == null) {
+            long usedMillis = TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - holder.functionSinceNanos);
+            holder.timer = timer(holder.holdMillis - usedMillis);
+            holder.timer.onComplete(firedOrCancelled -> preempt(holder));
+        }
+    }
+
+    private synchronized void preempt(Ticket ticket) {
+        if (ticket.isInFunction) {
+            endTurn(ticket, null, Update.Outcome.NONE);
         }
     }
 
@@ -229,9 +261,6 @@ public final class UpdateQueues implements Update.Turns {
         next.inherited = left != null && left.sentNanos() - next.sinceNanos > 0 ? left : null;
         next.sinceNanos = nanoTime.getAsLong();
         queue.holder = next;
-        if (!queue.waiters.isEmpty()) {
-            limitTurn(next);
-        }
         // The turn is granted on the caller's context, outside this lock, and without a stack that grows with the
         // queue.
         next.context.runOnContext(now -> next.granted.complete(next));

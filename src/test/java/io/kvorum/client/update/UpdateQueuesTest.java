@@ -190,6 +190,20 @@ class UpdateQueuesTest {
     }
 
     @Test
+    void a_slow_request_keeps_its_turn_beyond_the_time_limit() {
+        turns = (key, queuedNanos, waitMillis, holdMillis) -> queues.take(key, queuedNanos, waitMillis, 1);
+        store.plan(Fault.ANSWER_LATE);
+        Future<Value> slow = append("a");
+        Future<Value> impatient =
+                onContext(() -> start(Duration.ofMillis(100), before -> Future.succeededFuture(Value.text("b"))));
+
+        failure(impatient, UnavailableException.class);
+        assertThat(writes).hasValue(1);
+        deliver();
+        assertThat(await(slow).asText()).isEqualTo("a");
+    }
+
+    @Test
     void a_function_may_wait_for_another_update_of_its_key() {
         turns = queues;
         Future<Value> outer = update(before -> before != null
