@@ -109,9 +109,8 @@ class DesignDocumentsTest {
     void the_wire_protocol_page_lists_every_call_between_nodes() throws IOException {
         List<String> rows = found(ROUTE, Files.readString(DESIGN.resolve("wire-protocol.md")));
         List<String> expected = PeerCalls.all().stream()
-                .map(call ->
-                        "`" + call.route().method() + " " + call.route().path() + "` | "
-                                + about(call.answerer().message()))
+                .map(call -> "`" + call.route().method() + " " + call.route().path() + "` | "
+                        + about(call.handler().message()))
                 .toList();
         assertThat(rows).hasSizeGreaterThan(10).containsAll(expected).hasSize(expected.size() + 1);
         assertThat(rows).as("for operators").contains("`GET /internal/fetch/:key` | one key");

@@ -6,7 +6,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.kvorum.config.ConfigException;
 import io.kvorum.config.ConfigLoader;
-import io.kvorum.testing.PublicList;
+import io.kvorum.testing.ApiBaseline;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -185,7 +185,7 @@ class PublicClassesTest {
     void every_class_and_member_of_the_release_is_there() {
         Set<String> offered = new TreeSet<>();
         classes().forEach(type -> offered.addAll(lines(type)));
-        PublicList.mustBeAmong(offered, LIST);
+        ApiBaseline.assertStillOffered(offered, LIST);
     }
 
     /** The configuration shows {@code Quota}. */
@@ -199,7 +199,7 @@ class PublicClassesTest {
     /** An application may have classes of its own that implement one, to test itself for example. */
     @Test
     void an_interface_gains_only_methods_that_have_a_body() {
-        List<String> released = PublicList.released(LIST);
+        List<String> released = ApiBaseline.released(LIST);
         for (Class<?> type : classes()) {
             if (type.isInterface() && released.contains(type.getName() + " is an interface")) {
                 assertThat(members(type))

@@ -2,7 +2,7 @@ package io.kvorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.testing.PublicList;
+import io.kvorum.testing.ApiBaseline;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -53,7 +53,7 @@ class PublicDescriptorsTest {
     /** Generated clients take their names from it, and it has the members that only a cluster in trouble sends. */
     @Test
     void every_operation_parameter_and_schema_of_the_released_openapi_is_there() throws IOException {
-        PublicList.mustBeAmong(
+        ApiBaseline.assertStillOffered(
                 leaves("conf/openapi.json").stream()
                         .filter(IS_CONSTRAINT.negate())
                         .toList(),
@@ -62,25 +62,25 @@ class PublicDescriptorsTest {
 
     @Test
     void every_value_of_the_released_chart_is_there_with_its_type_and_choices() throws IOException {
-        PublicList.mustBeAmong(
+        ApiBaseline.assertStillOffered(
                 leaves(CHART).stream().filter(IS_CONSTRAINT.negate()).toList(), "chart");
     }
 
     @Test
     void a_value_of_the_released_chart_gets_no_new_constraint() throws IOException {
         List<String> constraints = leaves(CHART).stream().filter(IS_CONSTRAINT).toList();
-        PublicList.writeIfAsked("chart-constraints", constraints);
-        List<String> released = PublicList.released("chart");
+        ApiBaseline.updateIfRequested("chart-constraints", constraints);
+        List<String> released = ApiBaseline.released("chart");
         assertThat(constraints)
                 .filteredOn(line -> released.contains(line.replaceFirst("(/items)?/\\w+ = .*", "")))
                 .as("Add a constraint to chart-constraints.txt only if all released values still pass it")
                 .isNotEmpty()
-                .isSubsetOf(PublicList.released("chart-constraints"));
+                .isSubsetOf(ApiBaseline.released("chart-constraints"));
     }
 
     @Test
     void every_released_metric_keeps_its_type_and_every_alert_its_name() throws IOException {
-        PublicList.mustBeAmong(
+        ApiBaseline.assertStillOffered(
                 Stream.concat(
                                 found("src/docs/reference/metrics.md", "^\\| (`kvorum_[^`]+` \\| \\w+)"),
                                 found("deploy/alerts.yml", "- (alert: \\w+)"))
@@ -98,6 +98,6 @@ class PublicDescriptorsTest {
             found(pom, "<module.name>(.+)</")
                     .forEach(name -> offered.add(group + ":" + artifact + " is the module " + name));
         }
-        PublicList.mustBeAmong(offered, "artifacts");
+        ApiBaseline.assertStillOffered(offered, "artifacts");
     }
 }

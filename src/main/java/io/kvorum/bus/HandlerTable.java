@@ -16,13 +16,13 @@ public final class HandlerTable {
     }
 
     /** Registers the handler for a type of message. */
-    public <A, Q extends BusMessage<A>> HandlerTable on(Class<Q> kind, Function<Q, Future<A>> handler) {
-        handlers.put(kind, handler);
+    public <A, Q extends BusMessage<A>> HandlerTable on(Class<Q> type, Function<Q, Future<A>> handler) {
+        handlers.put(type, handler);
         return this;
     }
 
     /** Whether there is a handler for the message. */
-    public boolean knows(BusMessage<?> message) {
+    public boolean handles(BusMessage<?> message) {
         return handlers.containsKey(message.getClass());
     }
 
@@ -31,7 +31,7 @@ public final class HandlerTable {
      *
      * @throws IllegalArgumentException if there is no handler for the message
      */
-    public <A> Future<A> answer(BusMessage<A> message) {
+    public <A> Future<A> dispatch(BusMessage<A> message) {
         @SuppressWarnings("unchecked") // on() has checked the types for this class
         Function<BusMessage<A>, Future<A>> handler =
                 (Function<BusMessage<A>, Future<A>>) handlers.get(message.getClass());

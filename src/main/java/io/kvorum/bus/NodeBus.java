@@ -44,9 +44,9 @@ public final class NodeBus {
     public NodeBus(Bus bus, String nodeId, int loop) {
         this.bus = bus;
         this.nodeId = nodeId;
-        Addresses ofNode = new Addresses(nodeId);
+        Addresses nodeAddresses = new Addresses(nodeId);
         for (Part part : Part.values()) {
-            String address = ofNode.part(part.name().toLowerCase(Locale.ROOT));
+            String address = nodeAddresses.part(part.name().toLowerCase(Locale.ROOT));
             addresses.put(part, address + (part == Part.REQUESTS && loop != HOME_LOOP ? "." + loop : ""));
         }
     }

@@ -57,11 +57,11 @@ public sealed interface StorageMessages {
      * Rewrites a value with a new expiry. The response is as for {@link Write}, and has the current state if the value
      * has been replaced meanwhile.
      *
-     * @param repeated the dot of the write that stored the value
+     * @param rewrittenDot the dot of the write that stored the value
      * @param context the context that was read together with the value
      */
     public record ChangeExpiry(
-            String key, Value value, Attributes attributes, Dot repeated, ContextToken context, Expiry expiry)
+            String key, Value value, Attributes attributes, Dot rewrittenDot, ContextToken context, Expiry expiry)
             implements StorageMessages, AboutKey<Appended> {}
 
     /** A {@link Write} or {@link ChangeExpiry} that is refused if its caller has given up by the time the store gets to it. */
@@ -123,10 +123,10 @@ public sealed interface StorageMessages {
     /**
      * A key to read.
      *
-     * @param held the digest of the requester's own record, so that an identical record need not be sent; null if the
+     * @param knownDigest the digest of the requester's own record, so that an identical record need not be sent; null if the
      *     requester has none
      */
-    public record Wanted(String key, RecordDigest held) {}
+    public record Wanted(String key, RecordDigest knownDigest) {}
 
     /** The response to a {@link Fetch}, with one entry per key. */
     public record Fetched(List<Found> found) {
@@ -141,12 +141,12 @@ public sealed interface StorageMessages {
      *
      * @param record null if this node does not know the key, holds the same record as the requester, or omitted the record
      * @param same whether this node holds the same record as the requester
-     * @param putOff whether the record was skipped because the size limit was reached
+     * @param omitted whether the record was skipped because the size limit was reached
      */
-    public record Found(Record record, boolean same, boolean putOff) {
+    public record Found(Record record, boolean same, boolean omitted) {
         public static final Found NOTHING = new Found(null, false, false);
         public static final Found SAME = new Found(null, true, false);
-        public static final Found PUT_OFF = new Found(null, false, true);
+        public static final Found OMITTED = new Found(null, false, true);
 
         /** A result with a record to send. */
         public static Found of(Record record) {
@@ -158,18 +158,18 @@ public sealed interface StorageMessages {
      * Reads this node's local record of one key.
      *
      * @param maxBytes a record with a longer line is not returned
-     * @param digested whether to return the record's digest too
+     * @param withDigest whether to return the record's digest too
      */
-    public record Look(String key, long maxBytes, boolean digested) implements StorageMessages, AboutKey<Looked> {}
+    public record Look(String key, long maxBytes, boolean withDigest) implements StorageMessages, AboutKey<Looked> {}
 
     /**
      * The response to a {@link Look}.
      *
      * @param record null if this node does not know the key, or the record's line is too long
      * @param digest the record's digest; null if the record is null, or no digest was requested
-     * @param heldBack the length of the record's line if it is too long; otherwise 0
+     * @param omittedBytes the length of the record's line if it is too long; otherwise 0
      */
-    public record Looked(Record record, RecordDigest digest, long heldBack) {}
+    public record Looked(Record record, RecordDigest digest, long omittedBytes) {}
 
     /** Writes a snapshot if one is due, and completes when that is done. */
     public record TakeSnapshot() implements StorageMessages, AboutNode<Void> {}
@@ -179,7 +179,7 @@ public sealed interface StorageMessages {
     public record SaveFile(String name, byte[] content) implements StorageMessages, AboutNode<Void> {}
 
     /** Like {@link NextSlice}, but scans only the records that have a promise. */
-    public record NextReserved(Predicate<String> wanted, boolean digested, String cursor)
+    public record NextReserved(Predicate<String> wanted, boolean withDigest, String cursor)
             implements StorageMessages, AboutNode<Slice> {}
 
     /**
@@ -204,10 +204,10 @@ public sealed interface StorageMessages {
      * @param deletedBefore a time in milliseconds since 1970. Only records that were written before it, and that have
      *     no value or only expired ones, are returned. 0 returns all records. Read only from the first message of a
      *     scan
-     * @param digested whether to add the records' digests
+     * @param withDigest whether to add the records' digests
      * @param cursor the cursor of the previous slice; null begins a scan
      */
-    public record NextSlice(Predicate<String> wanted, long deletedBefore, boolean digested, String cursor)
+    public record NextSlice(Predicate<String> wanted, long deletedBefore, boolean withDigest, String cursor)
             implements StorageMessages, AboutNode<Slice> {}
 
     /** Like a first {@link NextSlice} without digests, unless the store has more records than fit in one slice. */

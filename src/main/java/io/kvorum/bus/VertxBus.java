@@ -50,18 +50,18 @@ public final class VertxBus implements Bus {
      * The maximum number of requests in one message. They are all handled in one task, which must not hold up its loop
      * for long.
      */
-    static final int MAX_GATHERED = 64;
+    static final int MAX_BATCH_SIZE = 64;
 
     private final Vertx vertx;
     private final Map<String, Sender> senders = new ConcurrentHashMap<>();
     /** The sentinel of a circular linked list of the requests that are awaiting a response. */
-    private final Delivery open = new Delivery(null, null, Long.MAX_VALUE);
+    private final Delivery pending = new Delivery(null, null, Long.MAX_VALUE);
 
     /** The number of sweeps so far, which is the clock for timeouts. Guarded by {@code this}. */
     private long sweeps;
 
     /** Whether the next sweep's timer is set. Guarded by {@code this}. */
-    private boolean sweeping;
+    private boolean sweepScheduled;
 
     /** Registers Kvorum's codec with the Vert.x instance, which any number of buses may share. */
     public VertxBus(Vertx vertx) {
@@ -72,40 +72,40 @@ public final class VertxBus implements Bus {
     private void registerCodec() {
         try {
             vertx.eventBus().registerCodec(new IdentityCodec());
-        } catch (IllegalStateException alreadyThere) {
-            LOG.trace("The event bus codec is already registered in this Vert.x instance", alreadyThere);
+        } catch (IllegalStateException alreadyRegistered) {
+            LOG.trace("The event bus codec is already registered in this Vert.x instance", alreadyRegistered);
         }
     }
 
     /** A request in flight. It stays in the list of pending requests until it completes. */
     private final class Delivery {
         private final BusMessage<?> request;
-        private final Promise<Object> answer = Promise.promise();
-        private final Context asker;
-        private final Thread askingThread = Thread.currentThread();
+        private final Promise<Object> response = Promise.promise();
+        private final Context senderContext;
+        private final Thread senderThread = Thread.currentThread();
         /** The number of the sweep at which the request times out. */
-        private final long lastSweep;
+        private final long deadlineSweep;
 
-        private Delivery before = this;
-        private Delivery after = this;
+        private Delivery previous = this;
+        private Delivery next = this;
 
-        Delivery(BusMessage<?> request, Context asker, long lastSweep) {
+        Delivery(BusMessage<?> request, Context senderContext, long deadlineSweep) {
             this.request = request;
-            this.asker = asker;
-            this.lastSweep = lastSweep;
+            this.senderContext = senderContext;
+            this.deadlineSweep = deadlineSweep;
         }
 
-        void answered(Object result) {
-            onAsker(() -> {
-                close(this);
-                answer.tryComplete(result);
+        void complete(Object result) {
+            runOnSender(() -> {
+                removePending(this);
+                response.tryComplete(result);
             });
         }
 
-        void failed(KvorumException failure) {
-            onAsker(() -> {
-                close(this);
-                answer.tryFail(failure);
+        void fail(KvorumException failure) {
+            runOnSender(() -> {
+                removePending(this);
+                response.tryFail(failure);
             });
         }
 
@@ -113,12 +113,12 @@ public final class VertxBus implements Bus {
          * Runs the completion on the sender's thread. The sender also unlinks the request, so the handler need not wait
          * for the senders' lock.
          */
-        private void onAsker(Runnable completion) {
+        private void runOnSender(Runnable completion) {
             // An event loop is one thread, so code that is already on it needs no hop.
-            if (Thread.currentThread() == askingThread) {
+            if (Thread.currentThread() == senderThread) {
                 completion.run();
             } else {
-                asker.runOnContext(now -> completion.run());
+                senderContext.runOnContext(now -> completion.run());
             }
         }
     }
@@ -126,10 +126,10 @@ public final class VertxBus implements Bus {
     @Override
     @SuppressWarnings("unchecked")
     public <A> Future<A> ask(String address, BusMessage<A> request, long timeoutMillis) {
-        Delivery delivery = opened(request, Math.max(1, timeoutMillis));
-        Sender known = senders.get(address);
-        (known != null ? known : senders.computeIfAbsent(address, Sender::new)).send(delivery);
-        return (Future<A>) delivery.answer.future();
+        Delivery delivery = addPending(request, Math.max(1, timeoutMillis));
+        Sender existing = senders.get(address);
+        (existing != null ? existing : senders.computeIfAbsent(address, Sender::new)).send(delivery);
+        return (Future<A>) delivery.response.future();
     }
 
     /** The requests of one event bus message, in the order in which they were sent. Only one thread gets to take them. */
@@ -150,7 +150,7 @@ public final class VertxBus implements Bus {
 
         boolean isAwaited() {
             return untaken.get().stream()
-                    .anyMatch(delivery -> !delivery.answer.future().isComplete());
+                    .anyMatch(delivery -> !delivery.response.future().isComplete());
         }
     }
 
@@ -160,17 +160,17 @@ public final class VertxBus implements Bus {
      */
     private static final class Envelope extends JsonObject {
         private final transient Batch batch;
-        private final transient Queue<Batch> inTransit;
+        private final transient Queue<Batch> inFlight;
 
-        Envelope(Batch batch, Queue<Batch> inTransit) {
+        Envelope(Batch batch, Queue<Batch> inFlight) {
             this.batch = batch;
-            this.inTransit = inTransit;
+            this.inFlight = inFlight;
         }
 
         /** Takes the requests, preceded by any earlier ones of the same sender that an interceptor is holding back. */
-        void open(Consumer<Delivery> each) {
+        void deliver(Consumer<Delivery> each) {
             while (!batch.isTaken()) {
-                Objects.requireNonNullElse(inTransit.poll(), batch).take().forEach(each);
+                Objects.requireNonNullElse(inFlight.poll(), batch).take().forEach(each);
             }
         }
     }
@@ -181,10 +181,10 @@ public final class VertxBus implements Bus {
         private final MessageProducer<Object> producer;
 
         /** The batches that were sent and have not reached the handler, the oldest first. */
-        private final Queue<Batch> inTransit = new ConcurrentLinkedQueue<>();
+        private final Queue<Batch> inFlight = new ConcurrentLinkedQueue<>();
 
         /** The unsent batch that further requests from the same loop may join; null if there is none. */
-        private List<Delivery> gathered;
+        private List<Delivery> openBatch;
 
         Sender(String address) {
             this.address = address;
@@ -196,11 +196,11 @@ public final class VertxBus implements Bus {
                 write(List.of(delivery));
                 return;
             }
-            List<Delivery> begun = gather(delivery);
-            if (begun != null) {
-                delivery.asker.runOnContext(later -> {
-                    endGathering(begun);
-                    write(begun);
+            List<Delivery> newBatch = addToBatch(delivery);
+            if (newBatch != null) {
+                delivery.senderContext.runOnContext(later -> {
+                    sealBatch(newBatch);
+                    write(newBatch);
                 });
             }
         }
@@ -209,62 +209,62 @@ public final class VertxBus implements Bus {
          * Adds the request to a batch. Returns the batch if the request began it, and null if the request joined an
          * existing one.
          */
-        private synchronized List<Delivery> gather(Delivery delivery) {
-            boolean joins = gathered != null
-                    && gathered.size() < MAX_GATHERED
-                    && gathered.get(0).askingThread == delivery.askingThread;
+        private synchronized List<Delivery> addToBatch(Delivery delivery) {
+            boolean joins = openBatch != null
+                    && openBatch.size() < MAX_BATCH_SIZE
+                    && openBatch.get(0).senderThread == delivery.senderThread;
             if (!joins) {
-                gathered = new ArrayList<>();
+                openBatch = new ArrayList<>();
             }
-            gathered.add(delivery);
-            return joins ? null : gathered;
+            openBatch.add(delivery);
+            return joins ? null : openBatch;
         }
 
         @SuppressWarnings("ReferenceEquality") // a later batch may be open by now
-        private synchronized void endGathering(List<Delivery> message) {
-            if (gathered == message) {
-                gathered = null;
+        private synchronized void sealBatch(List<Delivery> message) {
+            if (openBatch == message) {
+                openBatch = null;
             }
         }
 
         private void write(List<Delivery> message) {
             Batch batch = new Batch(message);
-            inTransit.add(batch);
-            producer.write(new Envelope(batch, inTransit)).onFailure(failure -> {
-                inTransit.remove(batch);
-                batch.take().forEach(delivery -> delivery.failed(undelivered(address, failure)));
+            inFlight.add(batch);
+            producer.write(new Envelope(batch, inFlight)).onFailure(failure -> {
+                inFlight.remove(batch);
+                batch.take().forEach(delivery -> delivery.fail(deliveryFailure(address, failure)));
             });
         }
     }
 
-    private static KvorumException undelivered(String address, Throwable cause) {
+    private static KvorumException deliveryFailure(String address, Throwable cause) {
         if (cause instanceof ReplyException reply && reply.failureType() == ReplyFailure.NO_HANDLERS) {
             return LocalConsumer.notReady();
         }
         return new KvorumException(FailureCode.INTERNAL, "The request to " + address + " failed: " + cause);
     }
 
-    private synchronized Delivery opened(BusMessage<?> request, long timeoutMillis) {
+    private synchronized Delivery addPending(BusMessage<?> request, long timeoutMillis) {
         // Add one sweep to round up, and another because the next sweep may be imminent.
-        long lastSweep = sweeps + timeoutMillis / SWEEP_MILLIS + 2;
-        Delivery delivery = new Delivery(request, vertx.getOrCreateContext(), lastSweep);
-        delivery.before = open.before;
-        delivery.after = open;
-        open.before.after = delivery;
-        open.before = delivery;
-        if (!sweeping) {
-            sweeping = true;
+        long deadlineSweep = sweeps + timeoutMillis / SWEEP_MILLIS + 2;
+        Delivery delivery = new Delivery(request, vertx.getOrCreateContext(), deadlineSweep);
+        delivery.previous = pending.previous;
+        delivery.next = pending;
+        pending.previous.next = delivery;
+        pending.previous = delivery;
+        if (!sweepScheduled) {
+            sweepScheduled = true;
             vertx.setTimer(SWEEP_MILLIS, fired -> sweep());
         }
         return delivery;
     }
 
     /** Unlinks a request from the list of pending ones. Idempotent. */
-    private synchronized void close(Delivery delivery) {
-        delivery.before.after = delivery.after;
-        delivery.after.before = delivery.before;
-        delivery.before = delivery;
-        delivery.after = delivery;
+    private synchronized void removePending(Delivery delivery) {
+        delivery.previous.next = delivery.next;
+        delivery.next.previous = delivery.previous;
+        delivery.previous = delivery;
+        delivery.next = delivery;
     }
 
     /**
@@ -272,53 +272,54 @@ public final class VertxBus implements Bus {
      * pending requests is enough.
      */
     private void sweep() {
-        List<Delivery> late = new ArrayList<>();
+        List<Delivery> timedOut = new ArrayList<>();
         synchronized (this) {
             sweeps++;
-            for (Delivery delivery = open.after; delivery != open; delivery = delivery.after) {
-                if (delivery.lastSweep <= sweeps) {
-                    late.add(delivery);
+            for (Delivery delivery = pending.next; delivery != pending; delivery = delivery.next) {
+                if (delivery.deadlineSweep <= sweeps) {
+                    timedOut.add(delivery);
                 }
             }
-            late.forEach(this::close);
-            sweeping = open.after != open;
-            if (sweeping) {
+            timedOut.forEach(this::removePending);
+            sweepScheduled = pending.next != pending;
+            if (sweepScheduled) {
                 vertx.setTimer(SWEEP_MILLIS, fired -> sweep());
             }
         }
-        for (Delivery delivery : late) {
-            delivery.failed(new KvorumException(
+        for (Delivery delivery : timedOut) {
+            delivery.fail(new KvorumException(
                     FailureCode.OUTCOME_UNKNOWN,
                     "Internal request " + delivery.request.getClass().getSimpleName() + " timed out"));
         }
-        if (!late.isEmpty()) {
+        if (!timedOut.isEmpty()) {
             // Otherwise an interceptor that drops every message would make these queues grow without limit.
-            senders.values().forEach(sender -> sender.inTransit.removeIf(batch -> !batch.isAwaited()));
+            senders.values().forEach(sender -> sender.inFlight.removeIf(batch -> !batch.isAwaited()));
         }
     }
 
     @Override
     public Registration serve(String address, Function<BusMessage<?>, Future<?>> handler) {
-        Consumer<Delivery> answer = delivery -> answer(delivery, handler);
+        Consumer<Delivery> dispatcher = delivery -> dispatch(delivery, handler);
         return new LocalConsumer(
-                vertx, address, message -> ((Envelope) message.body()).open(answer), (message, refusal) -> ((Envelope)
-                                message.body())
-                        .open(delivery -> delivery.failed(refusal)));
+                vertx,
+                address,
+                message -> ((Envelope) message.body()).deliver(dispatcher),
+                (message, refusal) -> ((Envelope) message.body()).deliver(delivery -> delivery.fail(refusal)));
     }
 
-    private static void answer(Delivery delivery, Function<BusMessage<?>, Future<?>> handler) {
+    private static void dispatch(Delivery delivery, Function<BusMessage<?>, Future<?>> handler) {
         Future<?> result;
         try {
             result = handler.apply(delivery.request);
         } catch (RuntimeException e) {
             result = Future.failedFuture(e);
         }
-        result.onComplete(delivery::answered, failure -> delivery.failed(known(failure)));
+        result.onComplete(delivery::complete, failure -> delivery.fail(toKvorumException(failure)));
     }
 
-    private static KvorumException known(Throwable failure) {
-        if (failure instanceof KvorumException already) {
-            return already;
+    private static KvorumException toKvorumException(Throwable failure) {
+        if (failure instanceof KvorumException expected) {
+            return expected;
         }
         LOG.error("A handler failed unexpectedly", failure);
         return new KvorumException(FailureCode.INTERNAL, "Internal error: " + failure);

@@ -152,7 +152,7 @@ public final class BatchRequest {
             return BatchItems.json(request, attempt, item.getLong(RequestFields.TIMEOUT.name()));
         }
         JsonObject json = new JsonObject().mergeIn(item);
-        attempt.written(key()).forEach((field, value) -> json.put(field.name(), value));
+        attempt.encode(key()).forEach((field, value) -> json.put(field.name(), value));
         return JsonObjects.write(json);
     }
 

@@ -87,7 +87,9 @@ final class Batches {
             next++;
         }
         int rest = next;
-        return part.isEmpty() ? Future.succeededFuture() : send(part).compose(goOn -> goOn ? from(rest) : leave(first));
+        return part.isEmpty()
+                ? Future.succeededFuture()
+                : send(part).compose(shouldContinue -> shouldContinue ? from(rest) : leave(first));
     }
 
     /**
@@ -162,7 +164,8 @@ final class Batches {
         if (code == FailureCode.TOO_LARGE && part.size() > 1) {
             int half = part.size() / 2;
             return send(part.subList(0, half))
-                    .compose(goOn -> goOn ? send(part.subList(half, part.size())) : Future.succeededFuture(false));
+                    .compose(shouldContinue ->
+                            shouldContinue ? send(part.subList(half, part.size())) : Future.succeededFuture(false));
         }
         if (code == FailureCode.TOO_LARGE) {
             // Binary values are a third larger in a batch, so a request of its own may still pass a proxy's limit.

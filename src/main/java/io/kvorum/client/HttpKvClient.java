@@ -40,7 +40,7 @@ final class HttpKvClient extends AbstractKvClient {
 
     @Override
     Future<GetResult> read(KvRequest request) {
-        return transport.sendOfKey(request, answer -> readAnswer(request, answer));
+        return transport.sendKeyRequest(request, answer -> readAnswer(request, answer));
     }
 
     @Override
@@ -81,12 +81,12 @@ final class HttpKvClient extends AbstractKvClient {
 
     @Override
     <T> Future<T> write(KvRequest request, BiFunction<JsonObject, Documents, T> parser) {
-        return transport.sendOfKey(request, answer -> written(request, answer, parser));
+        return transport.sendKeyRequest(request, answer -> written(request, answer, parser));
     }
 
     @Override
     Future<PutResult> put(KvRequest request) {
-        return transport.sendOfKey(request, answer -> {
+        return transport.sendKeyRequest(request, answer -> {
             PutResult plain = FastAnswers.putOrNull(request.key(), answer);
             return plain != null ? plain : written(request, answer, Answers::put);
         });

@@ -104,30 +104,30 @@ final class OptionsJson {
         Map<String, Object> others = new HashMap<>(json.getMap());
         others.remove(ENDPOINTS);
         others.replaceAll((name, value) -> value instanceof String text ? typed(name, text) : value);
-        JsonFields said;
+        JsonFields fields;
         try {
-            said = SHAPE.read(others);
+            fields = SHAPE.read(others);
         } catch (KvorumException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
         return new KvClientOptions(
                 defaults.endpoints(),
-                duration(said, TIMEOUT, defaults.timeout()),
-                duration(said, CONNECT_TIMEOUT, defaults.connectTimeout()),
-                duration(said, BACKOFF, defaults.backoff()),
-                count(said, CONNECTIONS, defaults.connections()),
-                count(said, WAIT_QUEUE, defaults.waitQueue()),
-                count(said, MAX_ANSWER_BYTES, defaults.maxAnswerBytes()),
+                duration(fields, TIMEOUT, defaults.timeout()),
+                duration(fields, CONNECT_TIMEOUT, defaults.connectTimeout()),
+                duration(fields, BACKOFF, defaults.backoff()),
+                count(fields, CONNECTIONS, defaults.connections()),
+                count(fields, WAIT_QUEUE, defaults.waitQueue()),
+                count(fields, MAX_ANSWER_BYTES, defaults.maxAnswerBytes()),
                 new Credentials(
-                        file(said, AUTHORITIES),
-                        file(said, CERTIFICATE),
-                        file(said, KEY),
-                        file(said, TOKEN_FILE),
-                        said.has(TOKEN) ? new BearerToken(said.text(TOKEN)) : null),
-                said.flag(BATCHING),
-                said.flag(ROUTE_BY_KEY),
-                !said.has(RETRY_WRITES) || said.flag(RETRY_WRITES),
-                said.flag(DISCOVER));
+                        file(fields, AUTHORITIES),
+                        file(fields, CERTIFICATE),
+                        file(fields, KEY),
+                        file(fields, TOKEN_FILE),
+                        fields.has(TOKEN) ? new BearerToken(fields.text(TOKEN)) : null),
+                fields.flag(BATCHING),
+                fields.flag(ROUTE_BY_KEY),
+                !fields.has(RETRY_WRITES) || fields.flag(RETRY_WRITES),
+                fields.flag(DISCOVER));
     }
 
     /** Converts a number or a flag that came as text, as it does from system properties and environment variables. */
@@ -165,11 +165,11 @@ final class OptionsJson {
         return new IllegalArgumentException("The client option \"" + name + "\" " + fault);
     }
 
-    private static Path file(JsonFields said, String name) {
-        if (!said.has(name)) {
+    private static Path file(JsonFields fields, String name) {
+        if (!fields.has(name)) {
             return null;
         }
-        String text = said.text(name);
+        String text = fields.text(name);
         if (text.isBlank() || text.contains("-----BEGIN") || text.chars().anyMatch(Character::isISOControl)) {
             throw invalid(name, "must be the path of a file, not its contents");
         }
@@ -194,15 +194,15 @@ final class OptionsJson {
         return listed.stream().map(String.class::cast).toList();
     }
 
-    private static Duration duration(JsonFields said, String name, Duration otherwise) {
-        return said.has(name) ? Duration.ofMillis(said.number(name)) : otherwise;
+    private static Duration duration(JsonFields fields, String name, Duration otherwise) {
+        return fields.has(name) ? Duration.ofMillis(fields.number(name)) : otherwise;
     }
 
-    private static int count(JsonFields said, String name, int otherwise) {
-        if (!said.has(name)) {
+    private static int count(JsonFields fields, String name, int otherwise) {
+        if (!fields.has(name)) {
             return otherwise;
         }
-        long number = said.number(name);
+        long number = fields.number(name);
         if (number < 1 || number > Integer.MAX_VALUE) {
             throw invalid(name, "must be between 1 and " + Integer.MAX_VALUE + ", got " + number);
         }

@@ -11,13 +11,14 @@ import java.util.regex.Pattern;
  *
  * @param isEmpty whether the node holds no records. A node with records keeps them, so it cannot join by a move
  * @param n the replication factor in the node's configuration
- * @param isNGiven whether that N was set explicitly; otherwise the node adopts the cluster's
+ * @param isNExplicit whether that N was set explicitly; otherwise the node adopts the cluster's
  * @param zone the node's zone, or null if it has none
- * @param room the node's capacity for records; null if it reports none
- * @param checksItself whether the node compares its conflict policy with the cluster's, and checks its files if it
+ * @param capacity the node's capacity for records; null if it reports none
+ * @param runsJoinChecks whether the node compares its conflict policy with the cluster's, and checks its files if it
  *     rejoins. Versions before 0.7.0 do neither
  */
-public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone, Room room, boolean checksItself) {
+public record Applicant(
+        boolean isEmpty, int n, boolean isNExplicit, String zone, StorageCapacity capacity, boolean runsJoinChecks) {
     private static final Pattern TEXT =
             Pattern.compile("empty=(true|false),n=([1-9][0-9]?),given=(true|false),zone=([A-Za-z0-9._-]{0,64})"
                     + "(?:,(memory|disk)=([0-9]{1,18}))?(,checks=true)?(,.*)?");
@@ -27,35 +28,38 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone, R
      *
      * @param isOnDisk whether the node keeps its records on disk, rather than in memory
      */
-    public record Room(boolean isOnDisk, long bytes) {}
+    public record StorageCapacity(boolean isOnDisk, long bytes) {}
 
     /** Creates the applicant for a node of an older version, which does not report its capacity. */
-    public Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
-        this(isEmpty, n, isNGiven, zone, null, false);
+    public Applicant(boolean isEmpty, int n, boolean isNExplicit, String zone) {
+        this(isEmpty, n, isNExplicit, zone, null, false);
     }
 
     /**
      * Whether this join should raise a single-node cluster's N to the applicant's, once there are enough nodes.
      *
-     * @param presentN the cluster's current N
-     * @param isGivenThere whether the cluster's N was set explicitly
+     * @param clusterN the cluster's current N
+     * @param isClusterNExplicit whether the cluster's N was set explicitly
      */
-    public boolean makesGrow(Topology topology, int presentN, boolean isGivenThere) {
-        return topology.members().size() == 1 && topology.layout().quorum() == null && !isGivenThere && n > presentN;
+    public boolean raisesReplicationFactor(Topology topology, int clusterN, boolean isClusterNExplicit) {
+        return topology.members().size() == 1
+                && topology.layout().quorum() == null
+                && !isClusterNExplicit
+                && n > clusterN;
     }
 
     /**
      * Returns the topology with this node added. If possible the node is added as joining, so that a move copies its keys
      * before it serves them. Otherwise it becomes a member at once.
      *
-     * @param presentN the cluster's N. With fewer members than a majority of N there are no voters, even if the members
+     * @param clusterN the cluster's N. With fewer members than a majority of N there are no voters, even if the members
      *     do not know that yet
      * @param canMove whether all members support moves, enough of them respond, and the voters can elect one; or a move
      *     is running
-     * @param grows see {@link #makesGrow}
+     * @param raisesN see {@link #raisesReplicationFactor}
      * @throws KvorumException MEMBER_CONFLICT if the node cannot join as it is, NOT_READY if it should retry later
      */
-    public Topology admittedTo(Topology topology, Member node, int presentN, boolean canMove, boolean grows) {
+    public Topology admittedTo(Topology topology, Member node, int clusterN, boolean canMove, boolean raisesN) {
         String id = node.id();
         if (topology.nodes().contains(node)) {
             return topology;
@@ -68,11 +72,11 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone, R
         }
         // A node that was removed while joining, or that left by a move, holds only records that the members have too.
         boolean hasOwnRecords = !isEmpty && !topology.hasApplied(id) && !topology.hasLeftByMove(id);
-        boolean hasVoters = topology.members().size() >= VoterList.majorityOf(presentN);
+        boolean hasVoters = topology.members().size() >= VoterList.majorityOf(clusterN);
         if (canMove && hasVoters && !hasOwnRecords && !topology.mayStillHandOver(id)) {
             return topology.apply(node);
         }
-        if (!grows) {
+        if (!raisesN) {
             return topology.join(node, zone);
         }
         // If the node became a member directly, it would take over the only copies of some keys.
@@ -91,8 +95,8 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone, R
      * @throws KvorumException MEMBER_CONFLICT if the node would take over the only copies of keys from a single member
      *     that is about to get more replicas
      */
-    public static void requireNoGrowth(Topology topology, Member node, int presentN) {
-        if (presentN == 1 && topology.members().size() == 1 && topology.isJoining(node.id())) {
+    public static void requireNoGrowth(Topology topology, Member node, int clusterN) {
+        if (clusterN == 1 && topology.members().size() == 1 && topology.isJoining(node.id())) {
             throw new KvorumException(
                     FailureCode.MEMBER_CONFLICT,
                     node.id()
@@ -116,15 +120,15 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone, R
                         Member.isId(parts.group(4)) ? parts.group(4) : null,
                         parts.group(5) == null
                                 ? null
-                                : new Room(parts.group(5).equals("disk"), Long.parseLong(parts.group(6))),
+                                : new StorageCapacity(parts.group(5).equals("disk"), Long.parseLong(parts.group(6))),
                         parts.group(7) != null)
                 : null;
     }
 
     @Override
     public String toString() {
-        return "empty=" + isEmpty + ",n=" + n + ",given=" + isNGiven + ",zone=" + (zone == null ? "" : zone)
-                + (room == null ? "" : (room.isOnDisk() ? ",disk=" : ",memory=") + room.bytes())
-                + (checksItself ? ",checks=true" : "");
+        return "empty=" + isEmpty + ",n=" + n + ",given=" + isNExplicit + ",zone=" + (zone == null ? "" : zone)
+                + (capacity == null ? "" : (capacity.isOnDisk() ? ",disk=" : ",memory=") + capacity.bytes())
+                + (runsJoinChecks ? ",checks=true" : "");
     }
 }

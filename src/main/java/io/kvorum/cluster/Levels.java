@@ -128,7 +128,7 @@ public final class Levels {
      * @param agreed the level that all founders spoke. A member that has since reported a lower level lowers the result
      */
     public int foundingLevel(int agreed) {
-        return heard.keySet().stream().mapToInt(id -> said(id).speaks()).reduce(agreed, Math::min);
+        return heard.keySet().stream().mapToInt(id -> levelsOf(id).speaks()).reduce(agreed, Math::min);
     }
 
     /**
@@ -146,7 +146,7 @@ public final class Levels {
      * require.
      */
     public int requiredOfNewcomers(Collection<String> members) {
-        return members.stream().mapToInt(id -> said(id).requires()).reduce(own.requires(), Math::max);
+        return members.stream().mapToInt(id -> levelsOf(id).requires()).reduce(own.requires(), Math::max);
     }
 
     /** Whether a member has reported that it uses this level, which proves that the cluster has reached it. */
@@ -156,7 +156,9 @@ public final class Levels {
 
     /** Whether a member is known not to speak this level, so that the cluster cannot reach it without an operator. */
     public boolean isHeldBack(Collection<String> members, int level) {
-        return members.stream().anyMatch(id -> (id.equals(node) || heard.containsKey(id)) && said(id).speaks() < level);
+        return members.stream()
+                .anyMatch(id -> (id.equals(node) || heard.containsKey(id))
+                        && levelsOf(id).speaks() < level);
     }
 
     /** Why the cluster cannot use this level yet, as a short phrase for each member that holds it back. */
@@ -164,31 +166,31 @@ public final class Levels {
         List<String> reasons = new ArrayList<>();
         List<String> following = new ArrayList<>();
         for (String id : members) {
-            SpokenLevels said = said(id);
+            SpokenLevels reported = levelsOf(id);
             if (!id.equals(node) && !heard.containsKey(id)) {
                 reasons.add(id + " has not reported its protocol level");
-            } else if (said.build() < level) {
-                reasons.add(id + " runs a version that supports only level " + said.build());
-            } else if (said.speaks() < level) {
-                reasons.add(id + " is limited to level " + said.speaks() + " by cluster.maxLevel");
-            } else if (said.requires() < level) {
+            } else if (reported.build() < level) {
+                reasons.add(id + " runs a version that supports only level " + reported.build());
+            } else if (reported.speaks() < level) {
+                reasons.add(id + " is limited to level " + reported.speaks() + " by cluster.maxLevel");
+            } else if (reported.requires() < level) {
                 following.add(id + " is still preparing for level " + level);
             }
         }
         return reasons.isEmpty() ? following : reasons;
     }
 
-    private SpokenLevels said(String id) {
+    private SpokenLevels levelsOf(String id) {
         String told = heard.get(id);
         return id.equals(node) || ownText.equals(told) ? own : SpokenLevels.parse(told);
     }
 
     private int min(Collection<String> members, ToIntFunction<SpokenLevels> what) {
-        return members.stream().mapToInt(id -> what.applyAsInt(said(id))).reduce(what.applyAsInt(own), Math::min);
+        return members.stream().mapToInt(id -> what.applyAsInt(levelsOf(id))).reduce(what.applyAsInt(own), Math::min);
     }
 
     private int maxUsed(Collection<String> members) {
-        return members.stream().mapToInt(id -> said(id).uses()).reduce(own.uses(), Math::max);
+        return members.stream().mapToInt(id -> levelsOf(id).uses()).reduce(own.uses(), Math::max);
     }
 
     /** Encodes this view as one line of JSON that ends with a checksum, without a newline. */

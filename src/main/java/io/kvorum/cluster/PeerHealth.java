@@ -108,7 +108,7 @@ public final class PeerHealth {
      * Whether a call may be sent to the peer now. While the peer is down, true makes this call the probe. No other call
      * is then allowed until the probe's outcome is reported, or the maximum backoff has passed.
      */
-    public boolean allowsCall(long nowNanos) {
+    public boolean tryAdmitCall(long nowNanos) {
         if (!down) {
             return true;
         }

@@ -114,12 +114,15 @@ final class TopologyCodec {
     }
 
     /** The XXH3 hash of the content, rendered as text with one entry per line in id order. */
-    static String digest(TopologyContent said) {
+    static String digest(TopologyContent topologyContent) {
         StringBuilder content = new StringBuilder();
-        append(content, said.entries().values());
-        if (said.tellsOfMoves()) {
-            content.append(said.layout()).append(' ').append(said.settledAt()).append('\n');
-            append(content, said.applicants().values());
+        append(content, topologyContent.entries().values());
+        if (topologyContent.tellsOfMoves()) {
+            content.append(topologyContent.layout())
+                    .append(' ')
+                    .append(topologyContent.settledAt())
+                    .append('\n');
+            append(content, topologyContent.applicants().values());
         }
         byte[] bytes = content.toString().getBytes(StandardCharsets.UTF_8);
         return String.format(Locale.ROOT, "%016x", Hashing.xxh3_64().hashBytesToLong(bytes));

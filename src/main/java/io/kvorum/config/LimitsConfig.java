@@ -37,9 +37,9 @@ public record LimitsConfig(
         int hintRecords,
         long diskReserveBytes) {
     /** The upper bound on a key's size under any configuration, past or present. */
-    public static final int LONGEST_KEY = RequestRules.LONGEST_KEY;
+    public static final int LONGEST_KEY = RequestRules.MAX_KEY_BYTES;
     /** The upper bound on a value's size under any configuration, past or present. */
-    public static final int LONGEST_VALUE = RequestRules.LONGEST_VALUE;
+    public static final int LONGEST_VALUE = RequestRules.MAX_VALUE_BYTES;
 
     /** JSON may write one byte as six, {@code \u0001}. */
     private static final int JSON_EXPANSION = 6;

@@ -18,18 +18,18 @@ public final class Admission {
     private final AtomicInteger requests;
     private final BodyMemory bodies;
     /** The loop's limiter; null if large writes are not limited. */
-    private final LargeWriteLimiter large;
+    private final LargeWriteLimiter largeWrites;
 
     /** @param bodyBytes supplies the current heap budget for request bodies and large responses */
     public Admission(int maxRequests, LongSupplier bodyBytes) {
         this(maxRequests, new AtomicInteger(), new BodyMemory(bodyBytes), null);
     }
 
-    private Admission(int maxRequests, AtomicInteger requests, BodyMemory bodies, LargeWriteLimiter large) {
+    private Admission(int maxRequests, AtomicInteger requests, BodyMemory bodies, LargeWriteLimiter largeWrites) {
         this.maxRequests = maxRequests;
         this.requests = requests;
         this.bodies = bodies;
-        this.large = large;
+        this.largeWrites = largeWrites;
     }
 
     /**
@@ -77,8 +77,8 @@ public final class Admission {
         requests.decrementAndGet();
     }
 
-    /** Runs a write of the given size when its turn comes; see {@link LargeWriteLimiter#pass}. */
-    public <T> Future<T> pass(int bytes, long timeoutMillis, Supplier<Future<T>> work) {
-        return large == null ? work.get() : large.pass(bytes, timeoutMillis, work);
+    /** Runs a write of the given size when its turn comes; see {@link LargeWriteLimiter#throttle}. */
+    public <T> Future<T> throttle(int bytes, long timeoutMillis, Supplier<Future<T>> work) {
+        return largeWrites == null ? work.get() : largeWrites.throttle(bytes, timeoutMillis, work);
     }
 }

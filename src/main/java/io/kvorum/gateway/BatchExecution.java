@@ -216,11 +216,11 @@ public final class BatchExecution {
         Future<byte[]> answer;
         try {
             requireWanted();
-            answer = admission.pass(
+            answer = admission.throttle(
                     valueBytes(request),
                     request.timeoutMillis(),
                     () -> sender.asCaller(
-                            caller -> requests.answerWithStatus(caller, request, place.abandonment, sender.waits())));
+                            caller -> requests.executeWithStatus(caller, request, place.abandonment, sender.waits())));
         } catch (RuntimeException refused) {
             answer = Future.failedFuture(refused);
         }
@@ -274,23 +274,23 @@ public final class BatchExecution {
 
     private void handOn(Place place, byte[] line) {
         keep(place, 0);
-        admission.bodies().giveBack(counted(place.answer));
+        admission.bodies().release(counted(place.answer));
         transport.answer(line);
     }
 
     private static byte[] numbered(Place place) {
-        return KeyRequests.withFirst(
+        return KeyRequests.prependField(
                 ("{\"item\":" + place.number + ",").getBytes(StandardCharsets.US_ASCII), place.answer);
     }
 
     /** Reserves memory for a response and returns it, or returns a problem document if there is not enough memory. */
     private byte[] kept(Place place, byte[] answer) {
         try {
-            admission.bodies().takeForAnswer(counted(answer), mayWrite(place));
+            admission.bodies().reserveForResponse(counted(answer), mayWrite(place));
             return answer;
         } catch (KvorumException refused) {
             byte[] problem = problem(place, refused);
-            admission.bodies().takeForAnswer(counted(problem), true);
+            admission.bodies().reserveForResponse(counted(problem), true);
             return problem;
         }
     }

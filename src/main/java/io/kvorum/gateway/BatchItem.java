@@ -34,11 +34,11 @@ public final class BatchItem {
     private static final Map<String, Kind> LISTED = Map.of("timestamp", Kind.TEXT, "bytes", Kind.NUMBER);
 
     private static final Map<String, Operation> OPERATIONS = Stream.of(Operation.values())
-            .filter(Operation::isOfKey)
+            .filter(Operation::isSingleKey)
             .collect(Collectors.toUnmodifiableMap(Operation::wireName, Function.identity()));
 
     private static final Map<Operation, JsonShape> SHAPES =
-            Operation.table(Operation::isOfKey, operation -> shape(Set.of(operation)));
+            Operation.table(Operation::isSingleKey, operation -> shape(Set.of(operation)));
 
     /**
      * A shape that accepts the fields of every operation, because the operation is not known until the item has been
@@ -88,8 +88,8 @@ public final class BatchItem {
     }
 
     private static JsonShape shape(Set<Operation> operations) {
-        Map<String, Kind> members =
-                new HashMap<>(RequestFields.members(field -> operations.stream().anyMatch(field::isInMessage)));
+        Map<String, Kind> members = new HashMap<>(
+                RequestFields.jsonFields(field -> operations.stream().anyMatch(field::isInMessage)));
         members.put(OP, Kind.TEXT);
         if (operations.contains(Operation.PUT)) {
             members.putAll(LISTED);
@@ -114,7 +114,7 @@ public final class BatchItem {
                             + String.join(", ", new TreeSet<>(OPERATIONS.keySet())));
         }
         SHAPES.get(operation).requireKnown(said);
-        KeyRequest request = requests.read(operation, said, others.apply(operation));
+        KeyRequest request = requests.parse(operation, said, others.apply(operation));
         if (request.options().get(RequestFields.WAIT) != null) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,

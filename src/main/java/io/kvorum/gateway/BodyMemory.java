@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
  */
 public final class BodyMemory {
     private final LongSupplier limit;
-    private final AtomicLong taken = new AtomicLong();
+    private final AtomicLong reservedBytes = new AtomicLong();
 
     /** @param limit supplies the current limit for all bodies together, in bytes; a single body may exceed it */
     BodyMemory(LongSupplier limit) {
@@ -25,17 +25,17 @@ public final class BodyMemory {
      * @param bytes negative to release memory
      * @throws KvorumException OVERLOADED if the memory is not available, in which case nothing is reserved
      */
-    public void take(long bytes) {
-        long before = taken.getAndAdd(bytes);
+    public void reserve(long bytes) {
+        long before = reservedBytes.getAndAdd(bytes);
         if (bytes > 0 && before > 0) {
-            requireRoom(before, bytes);
+            rollBackIfOverLimit(before, bytes);
         }
     }
 
-    private void requireRoom(long before, long bytes) {
+    private void rollBackIfOverLimit(long before, long bytes) {
         long max = limit.getAsLong();
         if (before + bytes > max) {
-            taken.addAndGet(-bytes);
+            reservedBytes.addAndGet(-bytes);
             throw new KvorumException(
                     FailureCode.OVERLOADED,
                     "The node has too little memory left for request and response bodies (" + before + " of " + max
@@ -47,19 +47,19 @@ public final class BodyMemory {
     /**
      * Reserves memory for a response.
      *
-     * @param ofWrite whether the response is to a write. It is then never refused, because a refusal would wrongly say
+     * @param isWrite whether the response is to a write. It is then never refused, because a refusal would wrongly say
      *     that nothing was written
      */
-    public void takeForAnswer(long bytes, boolean ofWrite) {
-        if (ofWrite) {
-            taken.addAndGet(bytes);
+    public void reserveForResponse(long bytes, boolean isWrite) {
+        if (isWrite) {
+            reservedBytes.addAndGet(bytes);
         } else {
-            take(bytes);
+            reserve(bytes);
         }
     }
 
-    public void giveBack(long bytes) {
-        taken.addAndGet(-bytes);
+    public void release(long bytes) {
+        reservedBytes.addAndGet(-bytes);
     }
 
     /** The current limit for all bodies together, in bytes. */
@@ -67,7 +67,7 @@ public final class BodyMemory {
         return limit.getAsLong();
     }
 
-    public long taken() {
-        return taken.get();
+    public long reservedBytes() {
+        return reservedBytes.get();
     }
 }

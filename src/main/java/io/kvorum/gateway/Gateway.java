@@ -48,7 +48,7 @@ public final class Gateway {
      * The timeout of an explain request. The coordinator first waits for unresponsive peers, and needs time to respond
      * after that.
      */
-    private final long explainMillis;
+    private final long explainTimeoutMillis;
 
     /** @param currentConfig the configuration, whose {@code conflicts} a new node may still adopt from its cluster */
     public Gateway(
@@ -60,7 +60,8 @@ public final class Gateway {
         this.clock = clock;
         this.scheduler = scheduler;
         this.admission = admission;
-        this.explainMillis = config.quorum().peerTimeoutMs() + config.quorum().timeoutMs();
+        this.explainTimeoutMillis =
+                config.quorum().peerTimeoutMs() + config.quorum().timeoutMs();
     }
 
     /**
@@ -76,10 +77,10 @@ public final class Gateway {
      * one more future.
      */
     public <T> Future<T> get(
-            Caller caller, ReadRequest request, long waitMillis, Function<ReadAnswer, Future<T>> then) {
+            Caller caller, ReadRequest request, long busTimeoutMillis, Function<ReadAnswer, Future<T>> then) {
         authorize(caller, Operation.GET, request.key());
-        return bus.ask(new Read(request), waitMillis)
-                .compose(then, failure -> Future.failedFuture(RequestRules.ofRead(failure)));
+        return bus.ask(new Read(request), busTimeoutMillis)
+                .compose(then, failure -> Future.failedFuture(RequestRules.asReadFailure(failure)));
     }
 
     /** Runs any kind of write; see {@link WriteRequest#of}. */
@@ -90,14 +91,15 @@ public final class Gateway {
             Value value,
             RequestOptions options,
             long deadlineNanos,
-            long waitMillis,
+            long busTimeoutMillis,
             Abandonment abandonment,
             Waits waits) {
         authorize(caller, operation, key);
         caller.requireSight(key, options, currentConfig.get().conflicts());
-        WriteRequest request = WriteRequest.of(operation, key, value, withIdOf(caller, options), deadlineNanos);
-        abandonment.check();
-        return bus.ask(new Write(request.ofCaller(abandonment.orAfter(deadlineNanos, clock), waits)), waitMillis);
+        WriteRequest request = WriteRequest.of(operation, key, value, scopeIdToAccount(caller, options), deadlineNanos);
+        abandonment.throwIfAbandoned();
+        return bus.ask(
+                new Write(request.withCaller(abandonment.orAfter(deadlineNanos, clock), waits)), busTimeoutMillis);
     }
 
     /** Completes when a background batch may start; see {@link CompactionWait}. */
@@ -105,7 +107,7 @@ public final class Gateway {
         return CompactionWait.begin(bus, scheduler);
     }
 
-    private static RequestOptions withIdOf(Caller caller, RequestOptions options) {
+    private static RequestOptions scopeIdToAccount(Caller caller, RequestOptions options) {
         WriteId id = options.get(RequestFields.ID);
         return id != null && caller.isAccount() ? options.with(RequestFields.ID, id.ofAccount(caller.name())) : options;
     }
@@ -114,17 +116,17 @@ public final class Gateway {
      * Makes a forwarded write stop when its caller abandons it. Any other message from a peer is returned unchanged.
      */
     @SuppressWarnings("unchecked") // a Write replaces a Write
-    public static <A> BusMessage<A> unlessAbandoned(BusMessage<A> message, Abandonment abandonment) {
+    public static <A> BusMessage<A> withAbandonment(BusMessage<A> message, Abandonment abandonment) {
         return message instanceof Write write
-                ? (BusMessage<A>) new Write(write.request().unless(abandonment))
+                ? (BusMessage<A>) new Write(write.request().withAbandonment(abandonment))
                 : message;
     }
 
     /** Reports what each replica of a key holds. */
     public Future<Explanation> explain(Caller caller, String key) {
         authorize(caller, Operation.GET, key);
-        return bus.ask(new Explain(key), explainMillis)
-                .recover(failure -> Future.failedFuture(RequestRules.ofRead(failure)));
+        return bus.ask(new Explain(key), explainTimeoutMillis)
+                .recover(failure -> Future.failedFuture(RequestRules.asReadFailure(failure)));
     }
 
     /** Lists the matching keys that the caller may read. */
@@ -148,15 +150,22 @@ public final class Gateway {
     /**
      * Creates a batch without starting it. An item that is refused does not affect the other items.
      *
-     * @param others the defaults for options that an item does not set
+     * @param defaults the defaults for options that an item does not set
      * @param requestId the id to include in problem documents; null if there is none
      */
     public BatchExecution batch(
             Sender sender,
-            Function<Operation, RequestOptions> others,
+            Function<Operation, RequestOptions> defaults,
             String requestId,
             BatchExecution.Transport transport) {
         return new BatchExecution(
-                new KeyRequests(this, rules, clock), admission, clock, scheduler, sender, others, requestId, transport);
+                new KeyRequests(this, rules, clock),
+                admission,
+                clock,
+                scheduler,
+                sender,
+                defaults,
+                requestId,
+                transport);
     }
 }

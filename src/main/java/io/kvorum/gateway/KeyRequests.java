@@ -36,7 +36,7 @@ final class KeyRequests {
             operation -> true, operation -> RequestFields.options(field -> field.isInMessage(operation)));
 
     private static final byte[] OK = "{\"status\":200,".getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] SEVERAL = "{\"status\":300,".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] MULTIPLE_CHOICES = "{\"status\":300,".getBytes(StandardCharsets.US_ASCII);
 
     private final Gateway gateway;
     private final RequestRules rules;
@@ -58,42 +58,44 @@ final class KeyRequests {
     /**
      * Builds a request from the fields of a JSON object.
      *
-     * @param others the defaults for options that the fields do not set
+     * @param defaults the defaults for options that the fields do not set
      * @throws KvorumException if a field is invalid
      */
-    KeyRequest read(Operation operation, JsonFields members, RequestOptions others) {
-        String key = rules.key(members.text(RequestFields.KEY.name()));
-        RequestOptions said = options(operation, key, members);
+    KeyRequest parse(Operation operation, JsonFields fields, RequestOptions defaults) {
+        String key = rules.key(fields.text(RequestFields.KEY.name()));
+        RequestOptions explicit = options(operation, key, fields);
         // Both fields set the expiry, so either one overrides both defaults.
-        boolean saysEnd = said.get(RequestFields.TTL) != null || said.get(RequestFields.EXPIRES) != null;
-        RequestOptions options =
-                (saysEnd ? others.without(RequestFields.TTL).without(RequestFields.EXPIRES) : others).and(said);
+        boolean setsExpiry = explicit.get(RequestFields.TTL) != null || explicit.get(RequestFields.EXPIRES) != null;
+        RequestOptions options = (setsExpiry
+                        ? defaults.without(RequestFields.TTL).without(RequestFields.EXPIRES)
+                        : defaults)
+                .and(explicit);
         if (operation == Operation.GET
-                && said.get(RequestFields.IF_NONE_MATCH) != null
+                && explicit.get(RequestFields.IF_NONE_MATCH) != null
                 && options.get(RequestFields.WAIT) == null) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
                     "A read with \"ifNoneMatch\" must also specify \"wait\". To check for a change without waiting,"
                             + " compare the \"etag\" in the response");
         }
-        Value value = operation == Operation.PUT ? rules.value(members) : null;
+        Value value = operation == Operation.PUT ? rules.value(fields) : null;
         return new KeyRequest(operation, key, value, options, rules.timeoutMillis(options.get(RequestFields.TIMEOUT)));
     }
 
     /** @param key null for a list */
-    static RequestOptions options(Operation operation, String key, JsonFields members) {
-        return RequestOptions.read(operation, key, OPTIONS.get(operation), field -> members.get(field.name()));
+    static RequestOptions options(Operation operation, String key, JsonFields fields) {
+        return RequestOptions.parse(operation, key, OPTIONS.get(operation), field -> fields.get(field.name()));
     }
 
     /** Runs a request and yields its response as JSON. Reading a key without a value is not a failure. */
-    Future<byte[]> answer(Caller caller, KeyRequest request) {
+    Future<byte[]> execute(Caller caller, KeyRequest request) {
         return request.operation().isWrite()
                 ? write(caller, request, Abandonment.NEVER, Waits.NONE)
-                : get(caller, request, Waits.NONE, KeyRequests::json);
+                : get(caller, request, Waits.NONE, KeyRequests::encodeRead);
     }
 
     /** Encodes the response to a read, whether or not the key has a value. */
-    static byte[] json(ReadAnswer answer) {
+    static byte[] encodeRead(ReadAnswer answer) {
         return AnswerJson.isFound(answer)
                 ? AnswerJson.foundWithETag(answer, answer.contextOrNull())
                 : AnswerJson.absent(answer, answer.contextOrNull());
@@ -103,33 +105,35 @@ final class KeyRequests {
      * Runs a request and yields the JSON that the HTTP API would return, with the status as the first field. As in the
      * HTTP API, reading a key without a value is a failure.
      */
-    Future<byte[]> answerWithStatus(Caller caller, KeyRequest request, Abandonment abandonment, Waits waits) {
+    Future<byte[]> executeWithStatus(Caller caller, KeyRequest request, Abandonment abandonment, Waits waits) {
         return request.operation().isWrite()
-                ? write(caller, request, abandonment, waits).map(answer -> withFirst(OK, answer))
+                ? write(caller, request, abandonment, waits).map(answer -> prependField(OK, answer))
                 : get(caller, request, waits, answer -> {
                     String context = answer.contextOrNull();
                     if (!AnswerJson.isFound(answer)) {
                         throw AnswerJson.notFound(answer, context);
                     }
-                    boolean several = AnswerJson.onlyValue(answer.versioned()) == null;
-                    return withFirst(several ? SEVERAL : OK, AnswerJson.foundWithETag(answer, context));
+                    boolean hasSiblings = AnswerJson.onlyValue(answer.versioned()) == null;
+                    return prependField(hasSiblings ? MULTIPLE_CHOICES : OK, AnswerJson.foundWithETag(answer, context));
                 });
     }
 
-    /** Extracts the status from a response of {@link #answerWithStatus}. */
+    /** Extracts the status from a response of {@link #executeWithStatus}. */
     static int status(byte[] answer) {
-        return Arrays.equals(answer, 0, SEVERAL.length, SEVERAL, 0, SEVERAL.length) ? 300 : 200;
+        return Arrays.equals(answer, 0, MULTIPLE_CHOICES.length, MULTIPLE_CHOICES, 0, MULTIPLE_CHOICES.length)
+                ? 300
+                : 200;
     }
 
     private Future<byte[]> get(Caller caller, KeyRequest request, Waits waits, Function<ReadAnswer, byte[]> json) {
         ReadRequest read = new ReadRequest(request.key(), request.options(), deadline(request), waits);
-        long waitMillis = RequestRules.waitMillis(request.timeoutMillis());
-        return gateway.get(caller, read, waitMillis, answer -> Future.succeededFuture(json.apply(answer)));
+        long busTimeoutMillis = RequestRules.busTimeoutMillis(request.timeoutMillis());
+        return gateway.get(caller, read, busTimeoutMillis, answer -> Future.succeededFuture(json.apply(answer)));
     }
 
     private Future<byte[]> write(Caller caller, KeyRequest request, Abandonment abandonment, Waits waits) {
         Operation operation = request.operation();
-        long waitMillis = RequestRules.waitMillis(request.timeoutMillis());
+        long busTimeoutMillis = RequestRules.busTimeoutMillis(request.timeoutMillis());
         return gateway.write(
                         caller,
                         operation,
@@ -137,13 +141,13 @@ final class KeyRequests {
                         request.value(),
                         request.options(),
                         deadline(request),
-                        waitMillis,
+                        busTimeoutMillis,
                         abandonment,
                         waits)
-                .map(answer -> written(request, answer));
+                .map(answer -> encodeWrite(request, answer));
     }
 
-    private static byte[] written(KeyRequest request, WriteAnswer answer) {
+    private static byte[] encodeWrite(KeyRequest request, WriteAnswer answer) {
         boolean returnsValue = WriteRequest.returnsValue(request.options());
         if (request.operation() != Operation.DELETE) {
             return AnswerJson.writtenWithETag(answer, context(answer), returnsValue);
@@ -156,7 +160,7 @@ final class KeyRequests {
      *
      * @param start the opening brace, the field and its comma
      */
-    static byte[] withFirst(byte[] start, byte[] answer) {
+    static byte[] prependField(byte[] start, byte[] answer) {
         byte[] whole = Arrays.copyOf(start, start.length + answer.length - 1);
         System.arraycopy(answer, 1, whole, start.length, answer.length - 1);
         return whole;

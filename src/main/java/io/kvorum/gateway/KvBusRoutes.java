@@ -72,7 +72,7 @@ public final class KvBusRoutes {
     public void start() {
         for (Operation operation : Operation.values()) {
             JsonShape shape = JsonShape.ofRequest(
-                    WHAT, operation.messageExample(), RequestFields.members(field -> field.isInMessage(operation)));
+                    WHAT, operation.messageExample(), RequestFields.jsonFields(field -> field.isInMessage(operation)));
             serve(operation.wireName(), operation.isWrite(), body -> reply(operation, fields(body, shape)));
         }
         serve("watch.next", false, body -> followers.next(fields(body, BusFollowers.SHAPE)));
@@ -108,8 +108,8 @@ public final class KvBusRoutes {
             String key = members.text(RequestFields.KEY.name());
             return followers.open(key == null ? null : rules.key(key), KeyRequests.options(operation, key, members));
         }
-        Future<byte[]> answer = operation.isOfKey()
-                ? run(requests.read(operation, members, RequestOptions.NONE))
+        Future<byte[]> answer = operation.isSingleKey()
+                ? run(requests.parse(operation, members, RequestOptions.NONE))
                 : gateway.list(Caller.ANYBODY, KeyRequests.options(operation, null, members))
                         .answer(() -> {});
         return answer.map(json -> JsonObjects.read("The response", json));
@@ -117,11 +117,11 @@ public final class KvBusRoutes {
 
     private Future<byte[]> run(KeyRequest request) {
         if (request.options().get(RequestFields.WAIT) == null) {
-            return requests.answer(Caller.ANYBODY, request);
+            return requests.execute(Caller.ANYBODY, request);
         }
         return watches.read(Sender.TRUSTED, request.key(), request.options(), request.timeoutMillis(), () -> {})
                 .answer()
-                .map(KeyRequests::json);
+                .map(KeyRequests::encodeRead);
     }
 
     private void serve(String name, boolean write, Function<Object, Future<JsonObject>> work) {

@@ -16,88 +16,89 @@ import java.util.function.Supplier;
  */
 final class LargeWriteLimiter {
     /** The maximum total size of the running writes. A larger write runs alone. */
-    private static final int TOGETHER_BYTES = 1024 * 1024;
+    private static final int MAX_IN_FLIGHT_BYTES = 1024 * 1024;
     /**
      * A write that runs longer than this, for example because a peer does not respond, no longer holds up the others.
      */
-    private static final long INSIDE_MILLIS = 100;
+    private static final long MAX_HOLD_MILLIS = 100;
 
     private final Scheduler scheduler;
-    private final Queue<Waiting> waiting = new ArrayDeque<>();
+    private final Queue<QueuedWrite> queue = new ArrayDeque<>();
     /** The total size of the running writes that still count against the limit. */
-    private long inside;
+    private long inFlightBytes;
 
-    /** Guards {@link #letIn} against reentrant calls. */
-    private boolean lettingIn;
+    /** Guards {@link #drain} against reentrant calls. */
+    private boolean draining;
 
     LargeWriteLimiter(Scheduler scheduler) {
         this.scheduler = scheduler;
     }
 
-    private record Waiting(int bytes, Promise<Void> turn) {}
+    private record QueuedWrite(int bytes, Promise<Void> turn) {}
 
     /**
      * Runs a write when its turn comes. A small write runs at once.
      *
-     * @param patienceMillis how long the write may wait for its turn before it fails with DEADLINE_EXPIRED
+     * @param timeoutMillis how long the write may wait for its turn before it fails with DEADLINE_EXPIRED
      */
-    <T> Future<T> pass(int bytes, long patienceMillis, Supplier<Future<T>> work) {
+    <T> Future<T> throttle(int bytes, long timeoutMillis, Supplier<Future<T>> work) {
         if (bytes <= Record.SMALL_BYTES) {
             return work.get();
         }
-        Waiting next = new Waiting(bytes, Promise.promise());
-        Future<T> done = next.turn().future().compose(entered -> inside(bytes, work));
-        waiting.add(next);
-        letIn();
+        QueuedWrite next = new QueuedWrite(bytes, Promise.promise());
+        Future<T> done = next.turn().future().compose(entered -> runAdmitted(bytes, work));
+        queue.add(next);
+        drain();
         if (!next.turn().future().isComplete()) {
-            Scheduler.Cancellable alarm = scheduler.after(Math.max(0, patienceMillis), () -> giveUp(next));
-            next.turn().future().onComplete(ended -> alarm.cancel());
+            Scheduler.Cancellable timer = scheduler.after(Math.max(0, timeoutMillis), () -> timeOut(next));
+            next.turn().future().onComplete(ended -> timer.cancel());
         }
         return done;
     }
 
-    private void giveUp(Waiting late) {
-        waiting.remove(late);
-        late.turn()
+    private void timeOut(QueuedWrite expired) {
+        queue.remove(expired);
+        expired.turn()
                 .fail(new KvorumException(
                         FailureCode.DEADLINE_EXPIRED,
                         "The request timed out while queued behind large writes and was not applied; try again"));
-        letIn();
+        drain();
     }
 
     /**
      * Starts the waiting writes that fit. Iterates instead of recursing, because thousands of writes may each finish at
      * once and start the next.
      */
-    private void letIn() {
-        if (lettingIn) {
+    private void drain() {
+        if (draining) {
             return;
         }
-        lettingIn = true;
+        draining = true;
         try {
-            while (!waiting.isEmpty() && (inside == 0 || inside + waiting.peek().bytes() <= TOGETHER_BYTES)) {
-                Waiting next = waiting.remove();
-                inside += next.bytes();
+            while (!queue.isEmpty()
+                    && (inFlightBytes == 0 || inFlightBytes + queue.peek().bytes() <= MAX_IN_FLIGHT_BYTES)) {
+                QueuedWrite next = queue.remove();
+                inFlightBytes += next.bytes();
                 next.turn().complete();
             }
         } finally {
-            lettingIn = false;
+            draining = false;
         }
     }
 
-    private <T> Future<T> inside(int bytes, Supplier<Future<T>> work) {
-        boolean[] left = new boolean[1];
-        Runnable leave = () -> {
-            if (!left[0]) {
-                left[0] = true;
-                inside -= bytes;
-                letIn();
+    private <T> Future<T> runAdmitted(int bytes, Supplier<Future<T>> work) {
+        boolean[] released = new boolean[1];
+        Runnable release = () -> {
+            if (!released[0]) {
+                released[0] = true;
+                inFlightBytes -= bytes;
+                drain();
             }
         };
-        Scheduler.Cancellable patience = scheduler.after(INSIDE_MILLIS, leave);
+        Scheduler.Cancellable holdTimer = scheduler.after(MAX_HOLD_MILLIS, release);
         return Future.<Void>succeededFuture().compose(now -> work.get()).onComplete(done -> {
-            patience.cancel();
-            leave.run();
+            holdTimer.cancel();
+            release.run();
         });
     }
 }

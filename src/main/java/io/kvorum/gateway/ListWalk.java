@@ -56,7 +56,7 @@ public final class ListWalk {
         this.directory = Directory.of(options);
         this.bus = bus;
         this.clock = clock;
-        this.options = RequestRules.ofList(options);
+        this.options = RequestRules.checkListOptions(options);
         this.timeoutMillis = rules.pageTimeoutMillis(options.get(RequestFields.TIMEOUT));
         this.after = ListStart.cursor(options.get(RequestFields.FROM), options.get(RequestFields.AFTER));
     }
@@ -100,7 +100,7 @@ public final class ListWalk {
                 // The next readable prefix may lie in the subdirectory that was just shown.
                 after = entries.get(entries.size() - 1).key();
             }
-            boolean isFull = entries.size() == limit || (!entries.isEmpty() && options.has(RequestFields.VALUES));
+            boolean isFull = entries.size() == limit || (!entries.isEmpty() && options.isTrue(RequestFields.VALUES));
             return isFull
                     ? Future.succeededFuture(new ListAnswer(entries, after, incomplete))
                     : fill(entries, limit, deadline);
@@ -116,8 +116,8 @@ public final class ListWalk {
                 deadline,
                 directory,
                 known);
-        return bus.ask(new CoordinatorMessages.ListKeys(request), RequestRules.waitMillis(timeoutMillis))
-                .recover(failure -> Future.failedFuture(RequestRules.ofRead(failure)));
+        return bus.ask(new CoordinatorMessages.ListKeys(request), RequestRules.busTimeoutMillis(timeoutMillis))
+                .recover(failure -> Future.failedFuture(RequestRules.asReadFailure(failure)));
     }
 
     /**
@@ -126,7 +126,7 @@ public final class ListWalk {
      * @param counting runs periodically while keys are counted, which may take minutes
      */
     public Future<byte[]> answer(Runnable counting) {
-        return options.has(RequestFields.COUNT)
+        return options.isTrue(RequestFields.COUNT)
                 ? count(counting).map(keys -> ListJson.count(keys, incomplete))
                 : next(RequestRules.pageKeys(options)).map(page -> ListJson.page(page, directory != null));
     }

@@ -37,7 +37,7 @@ public final class ServedWatch {
         this.sender = sender;
         this.request = request;
         this.follower = bus.ask(new Follow(request), ANSWER_MILLIS)
-                .recover(failure -> Future.failedFuture(RequestRules.ofRead(failure)));
+                .recover(failure -> Future.failedFuture(RequestRules.asReadFailure(failure)));
         follower.onFailure(this::fail);
     }
 
@@ -89,7 +89,7 @@ public final class ServedWatch {
      * Ends the watch, with a {@code stale} event if the failure is retryable and with an {@code error} event otherwise.
      */
     public void fail(Throwable failure) {
-        KvorumException cause = InternalErrors.known("A watch", RequestRules.ofRead(failure));
+        KvorumException cause = InternalErrors.known("A watch", RequestRules.asReadFailure(failure));
         end(List.of(cause.code().retryable() ? new WatchEvent.Stale(cause) : new WatchEvent.Failed(cause)));
     }
 

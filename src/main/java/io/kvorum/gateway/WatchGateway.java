@@ -68,8 +68,8 @@ public final class WatchGateway {
         WatchRequest request = new WatchRequest(
                 key == null ? ListRequest.prefix(options) : key,
                 key != null,
-                options.has(RequestFields.STATE),
-                options.has(RequestFields.VALUES),
+                options.isTrue(RequestFields.STATE),
+                options.isTrue(RequestFields.VALUES),
                 options.get(RequestFields.SINCE));
         authorize(sender, request);
         if (stopped) {
@@ -139,7 +139,7 @@ public final class WatchGateway {
             plannedReads.remove(read);
             long deadline = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(read.timeoutMillis());
             ReadRequest request = new ReadRequest(read.key(), read.options(), deadline);
-            gateway.get(caller, request, RequestRules.waitMillis(read.timeoutMillis()), Future::succeededFuture)
+            gateway.get(caller, request, RequestRules.busTimeoutMillis(read.timeoutMillis()), Future::succeededFuture)
                     .onComplete(answer);
         });
         return answer.future();

@@ -26,7 +26,7 @@ final class AccessLog {
      * The prefix of calls between nodes. At info level they would fill most of the log, and add nothing to the
      * coordinator's line for the request.
      */
-    private static final String BETWEEN_NODES = "/internal/";
+    private static final String INTERNAL_PREFIX = "/internal/";
 
     /** The maximum length of a logged detail, which may quote another node's response. */
     private static final int MAX_DETAIL = 1_000;
@@ -35,7 +35,7 @@ final class AccessLog {
     private static final int MAX_KEY = 1_024;
 
     /** Which requests are logged. */
-    private final RequestLog which;
+    private final RequestLog requests;
 
     /** Which requests are logged with their key. */
     private final RequestLog keys;
@@ -43,7 +43,7 @@ final class AccessLog {
     private final SlowRequests slow;
 
     AccessLog(LogConfig config, Clock clock) {
-        this.which = config.requests();
+        this.requests = config.requests();
         this.keys = config.keys();
         this.slow = new SlowRequests(config.slowMs(), clock);
     }
@@ -62,7 +62,7 @@ final class AccessLog {
             long waited = exchange.waitedNanos(cause);
             if (waited > 0) {
                 line.append(" wait.").append(cause.name().toLowerCase(Locale.ROOT));
-                line.append('=').append(millis(waited));
+                line.append('=').append(formatMillis(waited));
             }
         }
         long skipped = slow.takeSkipped();
@@ -70,17 +70,17 @@ final class AccessLog {
         return true;
     }
 
-    void ended(ServerExchange exchange, int status, long nanos) {
+    void logRequest(ServerExchange exchange, int status, long nanos) {
         KvorumException problem = problem(exchange);
         // A batch has the status 200 even if all its items failed.
         int worst = problem == exchange.problem() ? status : problem.code().status();
-        if (!which.covers(worst)) {
+        if (!requests.covers(worst)) {
             return;
         }
         // Each level is logged by its own method, because the fluent API allocates a builder for every event.
         if (worst >= SERVER_ERROR && !isExpected(problem)) {
             LOG.warn(line(exchange, status, nanos));
-        } else if (exchange.pattern().startsWith(BETWEEN_NODES) || isRoutineProbe(exchange)) {
+        } else if (exchange.pattern().startsWith(INTERNAL_PREFIX) || isRoutineProbe(exchange)) {
             if (LOG.isDebugEnabled()) {
                 LOG.debug(line(exchange, status, nanos));
             }
@@ -116,49 +116,52 @@ final class AccessLog {
 
     private String line(ServerExchange exchange, int status, long nanos) {
         Caller caller = exchange.caller();
-        String line = exchange.method() + " " + exchange.pattern() + " " + status + " " + millis(nanos) + " ms id="
-                + exchange.requestId() + " from=" + exchange.remote() + (caller.isAccount() ? " by=" : "")
+        String line = exchange.method() + " " + exchange.pattern() + " " + status + " " + formatMillis(nanos)
+                + " ms id="
+                + exchange.requestId() + " from=" + exchange.remoteAddress() + (caller.isAccount() ? " by=" : "")
                 + account(caller) + exchange.traceField();
         if (keys.covers(status) && exchange.pattern().endsWith(ApiRouter.KEY)) {
-            line += " key=" + quoted(exchange.rawKey());
+            line += " key=" + quoteKey(exchange.rawKey());
         }
         FailedItems items = exchange.failedItems();
         if (items != null && items.count() > 0) {
             line += " failed=" + items.count();
         }
         KvorumException problem = problem(exchange);
-        return problem == null ? line : line + why(problem);
+        return problem == null ? line : line + failureFields(problem);
     }
 
     /** The caller's name for the log. Account names need no escaping, but the subject of a JWT may be any text. */
     private static String account(Caller caller) {
         return switch (caller.kind()) {
             case TOKEN, CERTIFICATE -> caller.name();
-            case JWT -> inQuotes(caller.toString());
+            case JWT -> quote(caller.toString());
             case NOBODY, NODE -> "";
         };
     }
 
-    private static String why(KvorumException problem) {
+    private static String failureFields(KvorumException problem) {
         String code = " code=" + problem.code().code();
-        return problem.code().status() < SERVER_ERROR ? code : code + " detail=\"" + plain(problem.getMessage()) + '"';
+        return problem.code().status() < SERVER_ERROR
+                ? code
+                : code + " detail=\"" + sanitize(problem.getMessage()) + '"';
     }
 
     /**
      * Decodes and quotes a key unambiguously. Characters that could end the quotes or the line are escaped as in JSON.
      */
-    static String quoted(String rawKey) {
-        return inQuotes(text(rawKey));
+    static String quoteKey(String rawKey) {
+        return quote(decodeKey(rawKey));
     }
 
-    private static String inQuotes(String key) {
+    private static String quote(String key) {
         StringBuilder quoted = new StringBuilder("\"");
         int end = Math.min(key.length(), MAX_KEY);
         for (int i = 0; i < end; i++) {
             char c = key.charAt(i);
             if (c == '"' || c == '\\') {
                 quoted.append('\\').append(c);
-            } else if (isShown(c)) {
+            } else if (isPrintable(c)) {
                 quoted.append(c);
             } else {
                 quoted.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
@@ -168,7 +171,7 @@ final class AccessLog {
     }
 
     /** Percent-decodes a key, or returns it unchanged if it is malformed. */
-    private static String text(String rawKey) {
+    private static String decodeKey(String rawKey) {
         try {
             return PercentEncoding.decode(rawKey);
         } catch (IllegalArgumentException malformed) {
@@ -180,21 +183,21 @@ final class AccessLog {
      * Truncates a detail and replaces characters that could fake its end or a new log line, because a detail may quote
      * untrusted text.
      */
-    private static String plain(String detail) {
-        StringBuilder plain = new StringBuilder(detail);
-        plain.setLength(Math.min(detail.length(), MAX_DETAIL));
-        for (int i = 0; i < plain.length(); i++) {
-            char c = plain.charAt(i);
+    private static String sanitize(String detail) {
+        StringBuilder sanitized = new StringBuilder(detail);
+        sanitized.setLength(Math.min(detail.length(), MAX_DETAIL));
+        for (int i = 0; i < sanitized.length(); i++) {
+            char c = sanitized.charAt(i);
             if (c == '"') {
-                plain.setCharAt(i, '\'');
-            } else if (!isShown(c)) {
-                plain.setCharAt(i, '?');
+                sanitized.setCharAt(i, '\'');
+            } else if (!isPrintable(c)) {
+                sanitized.setCharAt(i, '?');
             }
         }
-        return plain.toString();
+        return sanitized.toString();
     }
 
-    private static boolean isShown(char c) {
+    private static boolean isPrintable(char c) {
         return switch (Character.getType(c)) {
             case Character.CONTROL, Character.FORMAT, Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR -> false;
             default -> true;
@@ -202,7 +205,7 @@ final class AccessLog {
     }
 
     /** Formats a duration as milliseconds with three decimals, without the cost of a formatter. */
-    static String millis(long nanos) {
+    static String formatMillis(long nanos) {
         long micros = nanos / 1_000;
         int fraction = (int) (micros % 1_000);
         return micros / 1_000 + "." + (char) ('0' + fraction / 100) + (char) ('0' + fraction / 10 % 10)

@@ -71,7 +71,7 @@ final class ApiPath {
         return Collections.unmodifiableMap(routes);
     }
 
-    boolean takes(HttpMethod method) {
+    boolean supports(HttpMethod method) {
         return routes.containsKey(method);
     }
 

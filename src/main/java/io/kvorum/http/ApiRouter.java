@@ -13,7 +13,7 @@ import io.kvorum.http.cluster.LayoutJson;
 import io.kvorum.http.cluster.QuotaRoutes;
 import io.kvorum.http.cluster.StatusJson;
 import io.kvorum.http.exchange.RequestKeys;
-import io.kvorum.http.guard.WebPages;
+import io.kvorum.http.guard.BrowserPolicy;
 import io.kvorum.http.health.HealthRoutes;
 import io.kvorum.http.internal.InternalRoutes;
 import io.kvorum.http.keys.KeyRoutes;
@@ -43,12 +43,12 @@ final class ApiRouter implements Handler<HttpServerRequest> {
     static final String KEY = ":key";
 
     /** The key route with an empty key, which means all keys. */
-    private static final String ALL = "/kv/";
+    private static final String ALL_KEYS_PATH = "/kv/";
 
     private static final CharSequence KEY_CHECKSUM = HttpHeaders.createOptimized(KeyChecksum.HEADER);
 
     /** The calls by which a node introduces itself. They reveal no keys; all other calls are for members only. */
-    private static final Map<PeerCall<?, ?>, Need> FIRST_CALLS = Map.of(
+    private static final Map<PeerCall<?, ?>, Need> HANDSHAKE_CALLS = Map.of(
             PeerCalls.TOPOLOGY,
             Need.MEMBER_OR_NEWCOMER,
             PeerCalls.PING,
@@ -60,12 +60,12 @@ final class ApiRouter implements Handler<HttpServerRequest> {
     private final Router router;
     private final List<ApiPath> paths = new ArrayList<>();
     /** The paths that end in a key. They bypass the Vert.x Web router, which would normalize the key. */
-    private final List<ApiPath> keyed = new ArrayList<>();
+    private final List<ApiPath> keyPaths = new ArrayList<>();
 
     /** The entry under which requests that match no path are logged and counted. */
     private final ApiPath unknown;
 
-    private final ApiPath all;
+    private final ApiPath allKeys;
     private final ConsoleRoutes console;
     private final ApiPath consolePath;
 
@@ -87,41 +87,42 @@ final class ApiRouter implements Handler<HttpServerRequest> {
         this.router = Router.router(vertx);
         this.unknown = exchanges.path("(unknown)", Audience.PROBES);
 
-        this.all = path(Audience.DATA, "/kv")
+        this.allKeys = addPath(Audience.DATA, "/kv")
                 .get(Need.READ, watches.ofPrefixOr(lists::list))
                 .post(Need.READ_OR_WRITE, batches::post);
-        path(Audience.DATA, "/kv/:key")
+        addPath(Audience.DATA, "/kv/:key")
                 .get(Need.READ, watches.ofKeyOr(keys::get))
                 .put(Need.WRITE, keys::put)
                 .delete(Need.WRITE, exchange -> keys.writeWithoutValue(Operation.DELETE, exchange))
                 .patch(Need.WRITE, exchange -> keys.writeWithoutValue(Operation.PATCH, exchange));
-        path(Audience.DATA, BackupPageJson.PATH).post(Need.READ, lists::backupPage);
+        addPath(Audience.DATA, BackupPageJson.PATH).post(Need.READ, lists::backupPage);
 
         addInternalPaths(internal);
 
-        path(Audience.CLUSTER, "/cluster/nodes").get(Need.MONITOR, cluster.show(new GetCluster(), ClusterJson::nodes));
-        path(Audience.CLUSTER, "/cluster/status")
+        addPath(Audience.CLUSTER, "/cluster/nodes")
+                .get(Need.MONITOR, cluster.show(new GetCluster(), ClusterJson::nodes));
+        addPath(Audience.CLUSTER, "/cluster/status")
                 .get(Need.MONITOR, cluster.show(new GetClusterStatus(), StatusJson::write));
-        path(Audience.CLUSTER, "/cluster/join").post(Need.ADMIN_OR_NEWCOMER, cluster::join);
-        path(Audience.CLUSTER, "/cluster/leave").post(Need.ADMIN, cluster::leave);
-        path(Audience.CLUSTER, "/cluster/confirm").post(Need.ADMIN, cluster::confirm);
-        path(Audience.CLUSTER, "/cluster/layout")
+        addPath(Audience.CLUSTER, "/cluster/join").post(Need.ADMIN_OR_NEWCOMER, cluster::join);
+        addPath(Audience.CLUSTER, "/cluster/leave").post(Need.ADMIN, cluster::leave);
+        addPath(Audience.CLUSTER, "/cluster/confirm").post(Need.ADMIN, cluster::confirm);
+        addPath(Audience.CLUSTER, "/cluster/layout")
                 .get(Need.MONITOR, cluster.show(new GetCluster(), LayoutJson::layout))
                 .post(Need.ADMIN, cluster::setLayout);
-        path(Audience.CLUSTER, "/cluster/layout/cancel").post(Need.ADMIN, cluster::cancelMove);
-        path(Audience.CLUSTER, "/cluster/ring").get(Need.MONITOR, cluster.show(new GetCluster(), ClusterJson::ring));
+        addPath(Audience.CLUSTER, "/cluster/layout/cancel").post(Need.ADMIN, cluster::cancelMove);
+        addPath(Audience.CLUSTER, "/cluster/ring").get(Need.MONITOR, cluster.show(new GetCluster(), ClusterJson::ring));
         // Clients route their requests by these ranges, and discover the members here, so any account may read it.
-        path(Audience.CLUSTER, "/cluster/ranges")
+        addPath(Audience.CLUSTER, "/cluster/ranges")
                 .get(Need.READ_OR_WRITE, cluster.show(new GetCluster(), ClusterJson::ranges));
-        path(Audience.CLUSTER, "/cluster/owners/:key").get(Need.MONITOR, cluster::owners);
-        path(Audience.CLUSTER, "/cluster/explain/:key").get(Need.READ, explain::get);
-        path(Audience.CLUSTER, "/cluster/quotas").get(Need.READ, quotas::get);
-        path(Audience.CLUSTER, "/cluster/tasks").post(Need.READ_OR_WRITE, cluster::reportTask);
+        addPath(Audience.CLUSTER, "/cluster/owners/:key").get(Need.MONITOR, cluster::owners);
+        addPath(Audience.CLUSTER, "/cluster/explain/:key").get(Need.READ, explain::get);
+        addPath(Audience.CLUSTER, "/cluster/quotas").get(Need.READ, quotas::get);
+        addPath(Audience.CLUSTER, "/cluster/tasks").post(Need.READ_OR_WRITE, cluster::reportTask);
 
         addProbePaths(health);
         // The document is the same on every node and shows no data, so tools may read it before they have a token.
-        path(Audience.CLUSTER, "/openapi.json").get(Need.NOTHING, new OpenApi(this::paths)::get);
-        this.consolePath = path(Audience.BROWSERS, "/console/").get(Need.OWN_HOST, console::get);
+        addPath(Audience.CLUSTER, "/openapi.json").get(Need.NOTHING, new OpenApi(this::paths)::get);
+        this.consolePath = addPath(Audience.BROWSERS, "/console/").get(Need.OWN_HOST, console::get);
 
         router.route().last().handler(this::notFound);
         router.errorHandler(400, this::notFound);
@@ -129,22 +130,22 @@ final class ApiRouter implements Handler<HttpServerRequest> {
     }
 
     private void addProbePaths(HealthRoutes health) {
-        path(Audience.PROBES, "/health").get(Need.MONITOR, health::health);
-        path(Audience.PROBES, "/health/live").get(Need.NOTHING, health::live);
-        path(Audience.PROBES, "/health/ready").get(Need.NOTHING, health::ready);
-        path(Audience.PROBES, "/health/serving").get(Need.NOTHING, health::serving);
-        path(Audience.PROBES, "/health/usable").get(Need.NOTHING, health::usable);
-        path(Audience.PROBES, "/metrics").get(Need.MONITOR, health::metrics);
+        addPath(Audience.PROBES, "/health").get(Need.MONITOR, health::health);
+        addPath(Audience.PROBES, "/health/live").get(Need.NOTHING, health::live);
+        addPath(Audience.PROBES, "/health/ready").get(Need.NOTHING, health::ready);
+        addPath(Audience.PROBES, "/health/serving").get(Need.NOTHING, health::serving);
+        addPath(Audience.PROBES, "/health/usable").get(Need.NOTHING, health::usable);
+        addPath(Audience.PROBES, "/metrics").get(Need.MONITOR, health::metrics);
     }
 
     private void addInternalPaths(InternalRoutes internal) {
-        path(Audience.NODES, "/internal/fetch/:key").get(Need.MEMBER_OR_READ, internal::fetch);
+        addPath(Audience.NODES, "/internal/fetch/:key").get(Need.MEMBER_OR_READ, internal::fetch);
         Map<String, ApiPath> calls = new HashMap<>();
         for (PeerCall<?, ?> call : PeerCalls.all()) {
-            calls.computeIfAbsent(call.route().path(), path -> path(Audience.NODES, path))
+            calls.computeIfAbsent(call.route().path(), path -> addPath(Audience.NODES, path))
                     .on(
                             HttpMethod.valueOf(call.route().method()),
-                            FIRST_CALLS.getOrDefault(call, Need.MEMBER),
+                            HANDSHAKE_CALLS.getOrDefault(call, Need.MEMBER),
                             internal.handler(call));
         }
     }
@@ -153,11 +154,11 @@ final class ApiRouter implements Handler<HttpServerRequest> {
         return List.copyOf(paths);
     }
 
-    private ApiPath path(Audience audience, String pattern) {
+    private ApiPath addPath(Audience audience, String pattern) {
         ApiPath path = exchanges.path(pattern, audience);
         paths.add(path);
         if (pattern.endsWith(KEY)) {
-            keyed.add(path);
+            keyPaths.add(path);
         } else {
             router.route(pattern).handler(context -> {
                 RequestTarget target = RequestTarget.of(context.request().uri());
@@ -175,18 +176,20 @@ final class ApiRouter implements Handler<HttpServerRequest> {
     @Override
     public void handle(HttpServerRequest request) {
         try {
-            RequestHead.require(request);
+            RequestHead.validate(request);
         } catch (KvorumException refused) {
-            exchanges.refuseLast(unknown, request, refused);
+            exchanges.refuseAndClose(unknown, request, refused);
             return;
         }
         RequestTarget target = RequestTarget.of(request.uri());
-        ApiPath path = keyed(target);
+        ApiPath path = matchKeyPath(target);
         String checksum = request.getHeader(KEY_CHECKSUM);
-        if (checksum != null && (path == null || !RequestKeys.isUnchanged(target.rawKey(path.pattern()), checksum))) {
-            exchanges.refuse(path == null ? unknown : path, request, RequestKeys.changed());
-        } else if (target.path().equals(ALL) && (all.takes(request.method()) || WebPages.asksBeforehand(request))) {
-            exchanges.run(all, request, target);
+        if (checksum != null
+                && (path == null || !RequestKeys.matchesChecksum(target.rawKey(path.pattern()), checksum))) {
+            exchanges.refuse(path == null ? unknown : path, request, RequestKeys.checksumMismatch());
+        } else if (target.path().equals(ALL_KEYS_PATH)
+                && (allKeys.supports(request.method()) || BrowserPolicy.isPreflight(request))) {
+            exchanges.run(allKeys, request, target);
         } else if (path != null) {
             exchanges.run(path, request, target);
         } else if (!console.takes(request, target)) {
@@ -199,8 +202,8 @@ final class ApiRouter implements Handler<HttpServerRequest> {
     }
 
     /** Returns the matching path among those that end in a key; null if none matches. */
-    private ApiPath keyed(RequestTarget target) {
-        for (ApiPath path : keyed) {
+    private ApiPath matchKeyPath(RequestTarget target) {
+        for (ApiPath path : keyPaths) {
             int prefix = path.pattern().length() - KEY.length();
             if (target.path().regionMatches(0, path.pattern(), 0, prefix)) {
                 return path;

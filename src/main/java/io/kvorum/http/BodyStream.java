@@ -66,7 +66,7 @@ final class BodyStream {
     private void write(byte[] piece) {
         try {
             if (memory != null) {
-                memory.takeForAnswer(piece.length, surely);
+                memory.reserveForResponse(piece.length, surely);
             }
         } catch (KvorumException refused) {
             sent.fail(refused);
@@ -74,7 +74,7 @@ final class BodyStream {
         }
         response.write(VertxNetty.wrap(piece, 0, piece.length)).onComplete(written -> {
             if (memory != null) {
-                memory.giveBack(piece.length);
+                memory.release(piece.length);
             }
             if (written.succeeded()) {
                 next();

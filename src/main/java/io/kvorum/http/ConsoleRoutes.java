@@ -69,7 +69,7 @@ final class ConsoleRoutes {
         }
         try {
             return Accept.parse(String.join(", ", request.headers().getAll(HttpHeaders.ACCEPT)))
-                    .namesHtml();
+                    .listsHtml();
         } catch (KvorumException malformed) {
             return false;
         }

@@ -7,9 +7,9 @@ import io.kvorum.gateway.Admission;
 import io.kvorum.gateway.BodyMemory;
 import io.kvorum.gateway.auth.FailedLogins;
 import io.kvorum.http.exchange.Answer;
+import io.kvorum.http.guard.BrowserPolicy;
 import io.kvorum.http.guard.Guard;
-import io.kvorum.http.guard.Visit;
-import io.kvorum.http.guard.WebPages;
+import io.kvorum.http.guard.RequestAuth;
 import io.kvorum.http.health.HealthSource;
 import io.kvorum.http.server.AnswerDate;
 import io.kvorum.http.server.Audience;
@@ -39,10 +39,10 @@ final class Exchanges {
     static final int CLIENT_GONE = 499;
 
     /** How long the server still counts as busy after a response. */
-    private static final long MOMENT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long BUSY_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** How long the rest of a refused request may take to arrive before the connection is closed. */
-    private static final long REST_SECONDS = 5;
+    private static final long DRAIN_SECONDS = 5;
 
     private final Clock clock;
     private final Scheduler scheduler;
@@ -50,7 +50,7 @@ final class Exchanges {
     private final AccessLog log;
     private final AccountMeters accountRequests;
     private final AccountMeters accountOperations;
-    private final PathMeters items;
+    private final PathMeters batchItemMeters;
     private final MeterRegistry meters;
     private final ReservedConnections reserved;
     private final Admission admission;
@@ -60,7 +60,7 @@ final class Exchanges {
     private final RequestIds ids = new RequestIds();
     private final AnswerDate date;
     /** When the server last responded to a client or a forwarding node. */
-    private long lastAnswerNanos;
+    private long lastResponseNanos;
 
     /**
      * @param scheduler the scheduler of the same event loop
@@ -81,7 +81,7 @@ final class Exchanges {
         this.log = new AccessLog(config.log(), clock);
         this.accountRequests = AccountMeters.ofRequests(meters);
         this.accountOperations = AccountMeters.ofOperations(meters);
-        this.items = PathMeters.ofBatchItems(meters);
+        this.batchItemMeters = PathMeters.ofBatchItems(meters);
         this.meters = meters;
         this.reserved = reserved;
         this.admission = admission;
@@ -89,7 +89,7 @@ final class Exchanges {
         this.uploads = new UploadTimeout(config.http().idleTimeoutMs(), scheduler, this::isStopping);
         this.pauses = new PauseDetector(clock, scheduler, config.quorum().timeoutMs());
         this.date = new AnswerDate(clock);
-        this.lastAnswerNanos = clock.nanoTime() - MOMENT_NANOS;
+        this.lastResponseNanos = clock.nanoTime() - BUSY_WINDOW_NANOS;
     }
 
     ApiPath path(String pattern, Audience audience) {
@@ -135,12 +135,12 @@ final class Exchanges {
 
     /** Whether a client request is in progress, or a response was sent within the last second. */
     boolean isBusy() {
-        return admission.requests() > 0 || clock.nanoTime() - lastAnswerNanos < MOMENT_NANOS;
+        return admission.requests() > 0 || clock.nanoTime() - lastResponseNanos < BUSY_WINDOW_NANOS;
     }
 
     /** The time since the last response to a client or a forwarding node. */
-    long quietMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - lastAnswerNanos);
+    long idleMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - lastResponseNanos);
     }
 
     /** Runs a request and sends its response. Never throws. */
@@ -148,31 +148,31 @@ final class Exchanges {
         ServerExchange exchange = open(path, request, target);
         Future<Answer> answer;
         try {
-            answer = begin(path, request, exchange);
+            answer = dispatch(path, request, exchange);
         } catch (RuntimeException e) {
             fail(request, exchange, e);
             return;
         }
-        answer.onComplete(exchange::answer, exchange::fail);
+        answer.onComplete(exchange::respond, exchange::fail);
     }
 
-    private Future<Answer> begin(ApiPath path, HttpServerRequest request, ServerExchange exchange) {
+    private Future<Answer> dispatch(ApiPath path, HttpServerRequest request, ServerExchange exchange) {
         boolean isForNodes = path.audience() == Audience.NODES;
-        boolean isWelcomePage = !isForNodes && guard.pages().hasAllowedOrigin(request);
-        if (isWelcomePage) {
-            WebPages.addCorsHeaders(request);
+        boolean hasAllowedOrigin = !isForNodes && guard.pages().hasAllowedOrigin(request);
+        if (hasAllowedOrigin) {
+            BrowserPolicy.addCorsHeaders(request);
         }
-        if (isWelcomePage && WebPages.asksBeforehand(request)) {
-            guard.requireWay(request);
-            WebPages.allow(request, path.methods());
+        if (hasAllowedOrigin && BrowserPolicy.isPreflight(request)) {
+            guard.requireTlsAndHost(request);
+            BrowserPolicy.addPreflightHeaders(request, path.methods());
             return Future.succeededFuture(Answer.empty());
         }
         ApiPath.Route route = path.route(exchange);
         // Authenticate before applying any limit, so that an unknown caller cannot use up the capacity of legitimate
         // callers.
-        exchange.visit().enter(route.need());
-        if (!isWelcomePage) {
-            WebPages.requireNoPost(request, path.pattern());
+        exchange.auth().checkAccess(route.need());
+        if (!hasAllowedOrigin) {
+            BrowserPolicy.requireNoPost(request, path.pattern());
         }
         Audience audience = isForNodes && exchange.caller().isAccount() ? Audience.CLUSTER : path.audience();
         reserved.admit(request, audience);
@@ -181,7 +181,7 @@ final class Exchanges {
     }
 
     private void fail(HttpServerRequest request, ServerExchange exchange, RuntimeException failure) {
-        FailedLogins.Penalty penalty = guard.penalty(request, failure);
+        FailedLogins.Penalty penalty = guard.recordFailedLogin(request, failure);
         if (penalty == null) {
             exchange.fail(failure);
         } else {
@@ -190,33 +190,33 @@ final class Exchanges {
     }
 
     /** Refuses a request that matches no path, or that could not be parsed. */
-    void refuse(ApiPath path, HttpServerRequest request, KvorumException why) {
+    void refuse(ApiPath path, HttpServerRequest request, KvorumException refusal) {
         ServerExchange exchange = open(path, request, RequestTarget.of(request.uri()));
         try {
             // Sign the refusal, so that a node of a later release can trust that this node lacks the call.
-            exchange.visit().takeSignature();
-            exchange.fail(why);
-        } catch (KvorumException forged) {
-            exchange.fail(forged);
+            exchange.auth().verifySignature();
+            exchange.fail(refusal);
+        } catch (KvorumException badSignature) {
+            exchange.fail(badSignature);
         }
     }
 
     /** Like {@link #refuse}, but also closes the connection, ignoring any later request on it. */
-    void refuseLast(ApiPath path, HttpServerRequest request, KvorumException why) {
+    void refuseAndClose(ApiPath path, HttpServerRequest request, KvorumException refusal) {
         request.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
-        request.connection().shutdown(REST_SECONDS, TimeUnit.SECONDS);
-        refuse(path, request, why);
+        request.connection().shutdown(DRAIN_SECONDS, TimeUnit.SECONDS);
+        refuse(path, request, refusal);
     }
 
     private ServerExchange open(ApiPath path, HttpServerRequest request, RequestTarget target) {
         String id = ids.take(request.headers().get(ServerExchange.REQUEST_ID));
-        return new ServerExchange(this, request, new Visit(guard, request), target, path, id, clock.nanoTime());
+        return new ServerExchange(this, request, new RequestAuth(guard, request), target, path, id, clock.nanoTime());
     }
 
     private void admit(ServerExchange exchange, Audience audience) {
         if (audience.isBounded()) {
             admission.admit();
-            exchange.count();
+            exchange.markAdmitted();
             health.node().noteRequest();
         }
         if (audience.needsReady() && health.status() != HealthSource.Status.UP) {
@@ -226,31 +226,31 @@ final class Exchanges {
     }
 
     /** Releases the admission slot of a request. */
-    void releasePlace() {
+    void releaseSlot() {
         admission.release();
-        lastAnswerNanos = clock.nanoTime();
+        lastResponseNanos = clock.nanoTime();
     }
 
-    void itemEnded(ServerExchange batch, Operation operationOrNull, int status, long nanos) {
-        items.record(operationOrNull == null ? PathMeters.OTHER : operationOrNull.name(), status, nanos);
+    void recordItem(ServerExchange batch, Operation operationOrNull, int status, long nanos) {
+        batchItemMeters.record(operationOrNull == null ? PathMeters.OTHER : operationOrNull.name(), status, nanos);
         accountOperations.count(batch.caller());
     }
 
     /** @param latencyNanos the part of {@code nanos} that the request did not spend waiting as a watch or long poll */
-    void ended(ServerExchange exchange, ApiPath path, int status, long nanos, long latencyNanos) {
+    void recordCompletion(ServerExchange exchange, ApiPath path, int status, long nanos, long latencyNanos) {
         path.meters().record(exchange.method().name(), status, latencyNanos);
-        boolean isOfKeys = path.audience() == Audience.DATA;
-        if (isOfKeys) {
+        boolean isDataRequest = path.audience() == Audience.DATA;
+        if (isDataRequest) {
             accountRequests.count(exchange.caller());
             if (!exchange.hasItems()) {
                 accountOperations.count(exchange.caller());
             }
         }
-        if (!isOfKeys || !log.logIfSlow(exchange, status, latencyNanos)) {
-            log.ended(exchange, status, nanos);
+        if (!isDataRequest || !log.logIfSlow(exchange, status, latencyNanos)) {
+            log.logRequest(exchange, status, nanos);
         }
         if (path.audience() == Audience.NODES && PeerCalls.isForward(path.pattern())) {
-            lastAnswerNanos = clock.nanoTime();
+            lastResponseNanos = clock.nanoTime();
         }
     }
 }

@@ -62,13 +62,13 @@ public final class HttpApi {
     private final Exchanges exchanges;
     private final WatchGateway watches;
     private final ApiRouter router;
-    private final ApiPath unreadable;
+    private final ApiPath malformedPath;
     private final Connections connections;
 
     /**
      * @param bus the bus to this loop's coordinator
      * @param serving the serving check, shared by all servers of the node
-     * @param taken the calls that the node has already accepted, shared by all servers of the node
+     * @param deduplicator the calls that the node has already accepted, shared by all servers of the node
      * @param load the combined load of all servers of the node
      * @param access the access control state, shared by all servers of the node
      * @param version the software version, for {@code /health}
@@ -82,7 +82,7 @@ public final class HttpApi {
             HealthSource health,
             PublishedState published,
             ServingCheck serving,
-            TakenCalls taken,
+            TakenCalls deduplicator,
             ServerLoad load,
             AccessControl access,
             String version) {
@@ -95,13 +95,13 @@ public final class HttpApi {
         Guard guard = new Guard(config, access, published::topology, clock);
         this.exchanges =
                 new Exchanges(config, clock, scheduler, health, meters, connections.reserved(), admission, guard);
-        this.unreadable = exchanges.path("(unreadable)", Audience.PROBES);
+        this.malformedPath = exchanges.path("(unreadable)", Audience.PROBES);
         Gateway gateway = new Gateway(bus, currentConfig, clock, scheduler, admission);
         this.watches = new WatchGateway(bus, gateway, clock, scheduler, load.connectedFollowers());
         // An unsent event is in memory twice: as an object, and encoded.
         UnsentEvents unsent = new UnsentEvents(() -> admission.bodies().limit() / 2 / load.servers(), clock);
         PeerGate gate = new PeerGate(bus, currentConfig, published);
-        Consumer<String> pinged = caller -> serving.pinged(caller, health.status());
+        Consumer<String> onPing = caller -> serving.pinged(caller, health.status());
         this.router = new ApiRouter(
                 vertx,
                 exchanges,
@@ -112,8 +112,8 @@ public final class HttpApi {
                 new ClusterRoutes(bus, rules, gate, config.quorum().maxTimeoutMs()),
                 new ExplainRoutes(gateway, rules),
                 new QuotaRoutes(config.node().id(), health::quotas),
-                new InternalRoutes(bus, rules, config, gate, published, taken, clock, pinged),
-                new HealthRoutes(bus, config, health, published, serving, () -> scraped(vertx, meters), version),
+                new InternalRoutes(bus, rules, config, gate, published, deduplicator, clock, onPing),
+                new HealthRoutes(bus, config, health, published, serving, () -> scrape(vertx, meters), version),
                 new ConsoleRoutes(config.http().console()));
     }
 
@@ -121,7 +121,7 @@ public final class HttpApi {
      * Scrapes the metrics on a worker thread. Formatting them takes milliseconds, which would delay every request on
      * the loop.
      */
-    private static Future<String> scraped(Vertx vertx, PrometheusMeterRegistry meters) {
+    private static Future<String> scrape(Vertx vertx, PrometheusMeterRegistry meters) {
         return vertx.executeBlocking(meters::scrape);
     }
 
@@ -148,10 +148,10 @@ public final class HttpApi {
     }
 
     /** Sets all handlers of a server, and lets {@code below} add a layer, such as TLS, between HTTP and each socket. */
-    public HttpServer attachTo(HttpServer server, Consumer<Channel> below) {
+    public HttpServer attachTo(HttpServer server, Consumer<Channel> channelInitializer) {
         return server.requestHandler(router)
-                .invalidRequestHandler(this::refuseUnreadable)
-                .connectionHandler(connection -> connections.opened(connection, below))
+                .invalidRequestHandler(this::refuseMalformed)
+                .connectionHandler(connection -> connections.opened(connection, channelInitializer))
                 .exceptionHandler(failure -> LOG.debug("A connection failed before its first request", failure));
     }
 
@@ -175,8 +175,8 @@ public final class HttpApi {
     }
 
     /** The time since the last response to a client or a forwarding node. */
-    public long quietMillis() {
-        return exchanges.quietMillis();
+    public long idleMillis() {
+        return exchanges.idleMillis();
     }
 
     /** Stops this API's timer. Call it after the server has closed. */
@@ -188,13 +188,14 @@ public final class HttpApi {
      * Refuses a request that the decoder could not parse, and closes the connection because the start of the next
      * request is unknown.
      */
-    private void refuseUnreadable(HttpServerRequest request) {
+    private void refuseMalformed(HttpServerRequest request) {
         request.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
-        exchanges.refuse(unreadable, request, unreadable(request.decoderResult().cause()));
+        exchanges.refuse(
+                malformedPath, request, decodeFailure(request.decoderResult().cause()));
         request.connection().close();
     }
 
-    private KvorumException unreadable(Throwable cause) {
+    private KvorumException decodeFailure(Throwable cause) {
         if (cause instanceof TooLongHttpLineException) {
             int limit = config.limits().uriBytes();
             return new KvorumException(

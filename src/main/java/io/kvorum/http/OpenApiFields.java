@@ -20,7 +20,7 @@ final class OpenApiFields {
         RequestField<?> excluded = hasKeyInPath ? RequestFields.PREFIX : RequestFields.KEY;
         return RequestFields.all().stream()
                 .filter(field -> isParameter(field) && !field.equals(excluded))
-                .filter(field -> operations.stream().anyMatch(field::isOn))
+                .filter(field -> operations.stream().anyMatch(field::appliesTo))
                 .map(RequestField::name);
     }
 
@@ -52,12 +52,12 @@ final class OpenApiFields {
     }
 
     private static JsonObject body(Operation operation) {
-        return object(field -> field.isOn(operation) && field.isIn(Place.BODY));
+        return object(field -> field.appliesTo(operation) && field.isIn(Place.BODY));
     }
 
     private static JsonObject batchItem() {
         List<Operation> operations =
-                Stream.of(Operation.values()).filter(Operation::isOfKey).toList();
+                Stream.of(Operation.values()).filter(Operation::isSingleKey).toList();
         JsonArray names =
                 new JsonArray(operations.stream().map(Operation::wireName).toList());
         // A batch does not wait for changes.

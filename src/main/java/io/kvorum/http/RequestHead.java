@@ -24,21 +24,21 @@ final class RequestHead {
      *
      * @throws KvorumException INVALID_REQUEST or NOT_IMPLEMENTED
      */
-    static void require(HttpServerRequest request) {
+    static void validate(HttpServerRequest request) {
         int hosts = 0;
-        boolean coded = false;
+        boolean hasTransferEncoding = false;
         // This runs for every request, so it scans the header names only once and converts none of them to a string.
         Iterator<Map.Entry<CharSequence, CharSequence>> headers =
                 ((io.netty.handler.codec.http.HttpHeaders) request.headers()).iteratorCharSequence();
         while (headers.hasNext()) {
             CharSequence name = headers.next().getKey();
-            if (isSame(name, HttpHeaderNames.HOST)) {
+            if (equalsIgnoreCase(name, HttpHeaderNames.HOST)) {
                 hosts++;
-            } else if (isSame(name, HttpHeaderNames.TRANSFER_ENCODING)) {
-                coded = true;
+            } else if (equalsIgnoreCase(name, HttpHeaderNames.TRANSFER_ENCODING)) {
+                hasTransferEncoding = true;
             }
         }
-        if (coded) {
+        if (hasTransferEncoding) {
             requireChunked(request.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING));
         }
         if (hosts > 1) {
@@ -50,7 +50,7 @@ final class RequestHead {
         }
     }
 
-    private static boolean isSame(CharSequence name, AsciiString known) {
+    private static boolean equalsIgnoreCase(CharSequence name, AsciiString known) {
         return name.length() == known.length() && known.contentEqualsIgnoreCase(name);
     }
 
@@ -65,9 +65,9 @@ final class RequestHead {
                 .map(String::strip)
                 .filter(coding -> !coding.isEmpty())
                 .toList();
-        boolean ends =
+        boolean endsWithChunked =
                 !codings.isEmpty() && HttpHeaderValues.CHUNKED.contentEqualsIgnoreCase(codings.get(codings.size() - 1));
-        if (!ends) {
+        if (!endsWithChunked) {
             throw malformed("Transfer-Encoding \"" + String.join(", ", codings)
                     + "\" does not end with \"chunked\", so the body length is unknown (RFC 9112, section 6.3). Send the body"
                     + " unencoded, with Content-Length");

@@ -1,6 +1,5 @@
 package io.kvorum.http;
 
-import java.util.Optional;
 import io.kvorum.access.Caller;
 import io.kvorum.cluster.Sickness;
 import io.kvorum.failure.FailureCode;
@@ -10,7 +9,7 @@ import io.kvorum.http.exchange.Answer;
 import io.kvorum.http.exchange.Exchange;
 import io.kvorum.http.exchange.Problems;
 import io.kvorum.http.exchange.QueryParameters;
-import io.kvorum.http.guard.Visit;
+import io.kvorum.http.guard.RequestAuth;
 import io.kvorum.http.server.Audience;
 import io.kvorum.http.server.BodyLines;
 import io.kvorum.http.server.BodyReader;
@@ -36,6 +35,7 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -48,7 +48,7 @@ final class ServerExchange implements Exchange {
     static final CharSequence REQUEST_ID = HttpHeaders.createOptimized("X-Request-Id");
 
     /** A response larger than this counts against the node's body memory until it is written. */
-    private static final int LARGE_ANSWER = 64 * 1024;
+    private static final int LARGE_RESPONSE_BYTES = 64 * 1024;
 
     /**
      * The delay before closing a connection whose client is still sending. An immediate close might overtake the
@@ -67,30 +67,30 @@ final class ServerExchange implements Exchange {
 
     private final Exchanges owner;
     private final HttpServerRequest request;
-    private final Visit visit;
+    private final RequestAuth auth;
     private final RequestTarget target;
     private final ApiPath path;
     private final String requestId;
     private final long startNanos;
     /** When the request finished arriving, including the body of a client request. Deadlines count from here. */
-    private long completeNanos;
+    private long receivedNanos;
 
     /**
      * When the request head was read. A streamed batch updates this whenever more lines arrive, so that a process pause
      * does not abandon the items that are read after it.
      */
-    private long readNanos;
+    private long lastReadNanos;
     /** The shortest timeout that the client gave the request. */
-    private long givenMillis = Long.MAX_VALUE;
+    private long clientTimeoutMillis = Long.MAX_VALUE;
 
     /** Whether the request passed admission control. Only then do its bodies count against the memory budget. */
-    private boolean counted;
+    private boolean admitted;
 
     /** The memory reserved for the request's body, in bytes. */
-    private long memory;
+    private long reservedBytes;
 
     /** Whether the body's memory has been released, after which no more is reserved. */
-    private boolean released;
+    private boolean memoryReleased;
 
     /** The wait times of the request's reads and writes; null until the first is timed. */
     private Waits.Longest waits;
@@ -113,7 +113,7 @@ final class ServerExchange implements Exchange {
     private FailedItems failedItems;
 
     /** Whether sending has begun. Only the first response is sent. */
-    private boolean ended;
+    private boolean responseStarted;
 
     /** Whether the whole response has been sent, or never will be. */
     private boolean finished;
@@ -121,20 +121,20 @@ final class ServerExchange implements Exchange {
     ServerExchange(
             Exchanges owner,
             HttpServerRequest request,
-            Visit visit,
+            RequestAuth auth,
             RequestTarget target,
             ApiPath path,
             String requestId,
             long startNanos) {
         this.owner = owner;
         this.request = request;
-        this.visit = visit;
+        this.auth = auth;
         this.target = target;
         this.path = path;
         this.requestId = requestId;
         this.startNanos = startNanos;
-        this.completeNanos = startNanos;
-        this.readNanos = startNanos;
+        this.receivedNanos = startNanos;
+        this.lastReadNanos = startNanos;
     }
 
     @Override
@@ -153,29 +153,29 @@ final class ServerExchange implements Exchange {
     }
 
     @Override
-    public String remote() {
+    public String remoteAddress() {
         return String.valueOf(request.remoteAddress());
     }
 
-    Visit visit() {
-        return visit;
+    RequestAuth auth() {
+        return auth;
     }
 
     @Override
     public Caller caller() {
-        return visit.caller();
+        return auth.caller();
     }
 
     @Override
-    public boolean speaksAsNode() {
-        return visit.speaksAsNode();
+    public boolean isTrustedAsNode() {
+        return auth.isTrustedAsNode();
     }
 
     @Override
-    public <T> T reauthenticated(Function<Caller, T> part) {
+    public <T> T withCurrentRights(Function<Caller, T> part) {
         try {
-            visit.identify();
-            return part.apply(visit.caller());
+            auth.checkCaller();
+            return part.apply(auth.caller());
         } catch (KvorumException refused) {
             audit(refused);
             throw refused;
@@ -185,7 +185,7 @@ final class ServerExchange implements Exchange {
     private void audit(KvorumException failure) {
         if (failure != audited) {
             audited = failure;
-            visit.failed(pattern(), requestId, failure);
+            auth.auditFailure(pattern(), requestId, failure);
         }
     }
 
@@ -236,8 +236,8 @@ final class ServerExchange implements Exchange {
 
     @Override
     public long deadlineNanos(long timeoutMillis) {
-        givenMillis = Math.min(givenMillis, timeoutMillis);
-        return completeNanos + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        clientTimeoutMillis = Math.min(clientTimeoutMillis, timeoutMillis);
+        return receivedNanos + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     }
 
     @Override
@@ -258,7 +258,7 @@ final class ServerExchange implements Exchange {
     }
 
     @Override
-    public boolean streamsAnswers() {
+    public boolean streamsResponses() {
         return request.version() != HttpVersion.HTTP_1_0;
     }
 
@@ -271,35 +271,35 @@ final class ServerExchange implements Exchange {
     @Override
     public Future<byte[]> body(int limit) {
         BodyReader reader = bodyReader(limit);
-        Future<byte[]> body = visit.checked(reader.read());
-        Scheduler.Cancellable watch = owner.uploads().add(reader);
-        return body.onComplete(done -> watch.cancel()).compose(complete -> {
-            completeNanos = owner.nanoTime();
-            return pollForHangUp(completeNanos).map(complete);
+        Future<byte[]> body = auth.verifyBody(reader.read());
+        Scheduler.Cancellable uploadTimer = owner.uploads().add(reader);
+        return body.onComplete(done -> uploadTimer.cancel()).compose(bytes -> {
+            receivedNanos = owner.nanoTime();
+            return pollForHangUp(receivedNanos).map(bytes);
         });
     }
 
     @Override
     public Future<byte[]> body(int limit, long deadlineNanos) {
         BodyReader reader = bodyReader(limit);
-        Future<byte[]> body = visit.checked(reader.read());
-        Scheduler.Cancellable alarm = owner.scheduler()
+        Future<byte[]> body = auth.verifyBody(reader.read());
+        Scheduler.Cancellable timer = owner.scheduler()
                 .after(
                         remainingMillis(deadlineNanos),
-                        () -> reader.giveUp(
+                        () -> reader.abort(
                                 FailureCode.DEADLINE_EXPIRED, "The request timed out before its body was complete"));
-        body.onComplete(done -> alarm.cancel());
+        body.onComplete(done -> timer.cancel());
         return PeerCalls.isForward(pattern())
-                ? body.compose(complete -> pollForHangUp(owner.nanoTime()).map(complete))
+                ? body.compose(bytes -> pollForHangUp(owner.nanoTime()).map(bytes))
                 : body;
     }
 
     @Override
-    public BodyLines lines(int longest, Runnable listener) {
-        requireNoCoding();
-        return new BodyLines(request, longest, this::takeMemory, owner.uploads(), () -> {
-            readNanos = owner.nanoTime();
-            pollForHangUp(readNanos).onSuccess(polled -> listener.run());
+    public BodyLines lines(int maxLineBytes, Runnable listener) {
+        requireNoContentEncoding();
+        return new BodyLines(request, maxLineBytes, this::reserveMemory, owner.uploads(), () -> {
+            lastReadNanos = owner.nanoTime();
+            pollForHangUp(lastReadNanos).onSuccess(polled -> listener.run());
         });
     }
 
@@ -311,17 +311,19 @@ final class ServerExchange implements Exchange {
     public Abandonment abandonment(long timeoutMillis) {
         HangUpCheck client = HangUpCheck.of(request.connection());
         PauseDetector pauses = owner.pauses();
-        long since = readNanos;
+        long since = lastReadNanos;
         return () -> {
             if (client.hasHungUp()) {
                 return Optional.of("The client closed the connection");
             }
-            return pauses.hasDelayed(since, timeoutMillis) ? Optional.of("The node's process was paused for too long") : Optional.empty();
+            return pauses.hasDelayed(since, timeoutMillis)
+                    ? Optional.of("The node's process was paused for too long")
+                    : Optional.empty();
         };
     }
 
     @Override
-    public Waits waits() {
+    public Waits newWaits() {
         if (waits == null) {
             waits = owner.newWaits();
         }
@@ -329,15 +331,15 @@ final class ServerExchange implements Exchange {
     }
 
     @Override
-    public void itemEnded(ItemOutcome item) {
-        boolean isUnwanted =
-                request.response().closed() || hadNoTime(item.status(), item.timeoutMillis(), item.nanos());
-        int status = isUnwanted ? Exchanges.CLIENT_GONE : item.status();
+    public void recordItem(ItemOutcome item) {
+        boolean clientGaveUp =
+                request.response().closed() || timeoutWasTooShort(item.status(), item.timeoutMillis(), item.nanos());
+        int status = clientGaveUp ? Exchanges.CLIENT_GONE : item.status();
         if (failedItems == null) {
             failedItems = new FailedItems();
         }
         failedItems.note(status, item.problem());
-        owner.itemEnded(this, item.operation(), status, item.nanos());
+        owner.recordItem(this, item.operation(), status, item.nanos());
     }
 
     /** Whether the request is a batch in which at least one item has finished. */
@@ -366,14 +368,14 @@ final class ServerExchange implements Exchange {
     }
 
     @Override
-    public void whenGone(Runnable task) {
+    public void onDisconnect(Runnable task) {
         request.response().closeHandler(closed -> task.run());
     }
 
     @Override
     public void beginFollowing() {
         untilFollowingNanos = owner.nanoTime() - startNanos;
-        owner.releasePlace();
+        owner.releaseSlot();
         Connections.setFollowing(request.connection(), true);
     }
 
@@ -382,7 +384,7 @@ final class ServerExchange implements Exchange {
     }
 
     @Override
-    public void endsWith(KvorumException failure) {
+    public void recordStreamFailure(KvorumException failure) {
         problem = failure;
     }
 
@@ -394,11 +396,11 @@ final class ServerExchange implements Exchange {
     }
 
     private BodyReader bodyReader(int limit) {
-        requireNoCoding();
-        return new BodyReader(request, limit, this::takeMemory);
+        requireNoContentEncoding();
+        return new BodyReader(request, limit, this::reserveMemory);
     }
 
-    private void requireNoCoding() {
+    private void requireNoContentEncoding() {
         String encoding = header(HttpHeaders.CONTENT_ENCODING);
         if (encoding != null && !encoding.equalsIgnoreCase("identity")) {
             throw new KvorumException(
@@ -407,40 +409,40 @@ final class ServerExchange implements Exchange {
         }
     }
 
-    private void takeMemory(long bytes) {
-        if (counted && !released) {
-            owner.memory().take(bytes);
-            memory += bytes;
+    private void reserveMemory(long bytes) {
+        if (admitted && !memoryReleased) {
+            owner.memory().reserve(bytes);
+            reservedBytes += bytes;
         }
     }
 
     private void releaseMemory() {
-        released = true;
-        owner.memory().giveBack(memory);
-        memory = 0;
+        memoryReleased = true;
+        owner.memory().release(reservedBytes);
+        reservedBytes = 0;
     }
 
     /** Records that the request holds an admission slot. */
-    void count() {
-        counted = true;
+    void markAdmitted() {
+        admitted = true;
     }
 
     void fail(Throwable failure) {
-        answer(refusal(failure));
+        respond(recordFailure(failure));
     }
 
-    private Answer refusal(Throwable failure) {
-        problem = Problems.known(this, failure);
+    private Answer recordFailure(Throwable failure) {
+        problem = Problems.toClientFailure(this, failure);
         audit(problem);
         return WatchRoutes.isToldAsEvent(this, problem)
                 ? ServerSentEvents.stale(problem)
                 : Problems.answer(this, problem);
     }
 
-    void answer(Answer answer) {
-        boolean isLongButFinite = answer.rest() != null && !isFollowing();
-        if (isLongButFinite && request.version() == HttpVersion.HTTP_1_0 && !method().equals(HttpMethod.HEAD)) {
-            new CollectedAnswer(this, answer, TlsState.of(request.connection()) != null, this::takeMemory)
+    void respond(Answer answer) {
+        boolean isFiniteStream = answer.rest() != null && !isFollowing();
+        if (isFiniteStream && request.version() == HttpVersion.HTTP_1_0 && !method().equals(HttpMethod.HEAD)) {
+            new CollectedAnswer(this, answer, TlsState.of(request.connection()) != null, this::reserveMemory)
                     .collect()
                     .onComplete(this::send, this::fail);
         } else {
@@ -449,28 +451,29 @@ final class ServerExchange implements Exchange {
     }
 
     private void send(Answer answer) {
-        if (ended) {
+        if (responseStarted) {
             return;
         }
-        ended = true;
+        responseStarted = true;
         boolean streamed = answer.rest() != null;
         if (!streamed) {
             releaseMemory();
         }
         HttpServerResponse response = request.response();
-        boolean gone = response.closed() || response.ended();
-        Answer given = gone ? answer : written(response, answer);
+        boolean disconnected = response.closed() || response.ended();
+        Answer actual = disconnected ? answer : writeOrRefuse(response, answer);
         if (!request.isEnded() && !streamed) {
             BodyReader.discard(request);
-            if (endsConnection(given)) {
+            if (shouldCloseConnection(actual)) {
                 request.connection().shutdown(LINGER_MILLIS, TimeUnit.MILLISECONDS);
             }
         }
         if (stream == null) {
-            boolean hadNoTime = counted && hadNoTime(given.status(), givenMillis, owner.nanoTime() - completeNanos);
-            ended(gone || hadNoTime ? Exchanges.CLIENT_GONE : logged(given.status()));
+            boolean timeoutWasTooShort = admitted
+                    && timeoutWasTooShort(actual.status(), clientTimeoutMillis, owner.nanoTime() - receivedNanos);
+            finish(disconnected || timeoutWasTooShort ? Exchanges.CLIENT_GONE : statusForLog(actual.status()));
         } else {
-            stream.onComplete(sent -> ended(logged(given.status())), this::breakOff);
+            stream.onComplete(sent -> finish(statusForLog(actual.status())), this::abortStream);
         }
     }
 
@@ -478,59 +481,59 @@ final class ServerExchange implements Exchange {
      * The status for the log and metrics. A failure sent as an event in a 200 response counts with the failure's own
      * status.
      */
-    private int logged(int status) {
+    private int statusForLog(int status) {
         return problem == null ? status : problem.code().status();
     }
 
-    private void ended(int status) {
+    private void finish(int status) {
         finished = true;
         releaseMemory();
         long nanos = owner.nanoTime() - startNanos;
         if (isFollowing()) {
             Connections.setFollowing(request.connection(), false);
-        } else if (counted) {
-            owner.releasePlace();
+        } else if (admitted) {
+            owner.releaseSlot();
         }
-        owner.ended(this, path, status, nanos, isFollowing() ? untilFollowingNanos : nanos);
+        owner.recordCompletion(this, path, status, nanos, isFollowing() ? untilFollowingNanos : nanos);
     }
 
     /**
      * Aborts a streamed response. The status has already been sent, so a last line reports the failure, and the
      * connection is closed so that the body does not look complete.
      */
-    private void breakOff(Throwable failure) {
+    private void abortStream(Throwable failure) {
         if (request.response().closed() || failure instanceof IOException) {
             // For a watch, a client that disconnects is the only normal ending.
-            ended(isFollowing() ? logged(OK) : Exchanges.CLIENT_GONE);
+            finish(isFollowing() ? statusForLog(OK) : Exchanges.CLIENT_GONE);
             return;
         }
-        problem = Problems.known(this, failure);
+        problem = Problems.toClientFailure(this, failure);
         request.response().write(Buffer.buffer(Problems.line(this, problem))).onComplete(written -> request.connection()
                 .close());
-        ended(problem.code().status());
+        finish(problem.code().status());
     }
 
     /** Whether a request timed out because its client allowed less time than a node can be expected to need. */
-    private static boolean hadNoTime(int status, long timeoutMillis, long tookNanos) {
-        boolean late = status == UNAVAILABLE || status == UNKNOWN;
-        boolean hurried = timeoutMillis < Coordinator.MIN_MILLIS;
-        return late && hurried && TimeUnit.NANOSECONDS.toMillis(tookNanos) >= timeoutMillis;
+    private static boolean timeoutWasTooShort(int status, long timeoutMillis, long elapsedNanos) {
+        boolean timedOut = status == UNAVAILABLE || status == UNKNOWN;
+        boolean belowMinimum = timeoutMillis < Coordinator.MIN_FAIR_TIMEOUT_MILLIS;
+        return timedOut && belowMinimum && TimeUnit.NANOSECONDS.toMillis(elapsedNanos) >= timeoutMillis;
     }
 
     /** Writes the response, or a refusal if there is no memory for it, and returns the one that it wrote. */
-    private Answer written(HttpServerResponse response, Answer answer) {
-        long large = counted && answer.length() > LARGE_ANSWER ? answer.length() : 0;
+    private Answer writeOrRefuse(HttpServerResponse response, Answer answer) {
+        long responseBytes = admitted && answer.length() > LARGE_RESPONSE_BYTES ? answer.length() : 0;
         try {
-            owner.memory().takeForAnswer(large, mayWrite());
+            owner.memory().reserveForResponse(responseBytes, mayWrite());
         } catch (KvorumException refused) {
-            return written(response, refusal(refused));
+            return writeOrRefuse(response, recordFailure(refused));
         }
         try {
             Future<Void> sent =
-                    write(response, answer).onComplete(done -> owner.memory().giveBack(large));
+                    write(response, answer).onComplete(done -> owner.memory().release(responseBytes));
             stream = answer.rest() == null ? null : sent;
         } catch (RuntimeException e) {
-            owner.memory().giveBack(large);
+            owner.memory().release(responseBytes);
             // A partly written response cannot be retracted, so close the connection to show the client that it is
             // invalid.
             LOG.error(
@@ -545,7 +548,7 @@ final class ServerExchange implements Exchange {
         return answer;
     }
 
-    private boolean endsConnection(Answer answer) {
+    private boolean shouldCloseConnection(Answer answer) {
         // A write sent while the node stops would have an unknown outcome, and the rest of a timed-out body is not
         // worth waiting for.
         return owner.isStopping() || answer.status() == FailureCode.REQUEST_TIMEOUT.status();
@@ -555,8 +558,8 @@ final class ServerExchange implements Exchange {
      * Whether to close the connection so that the client leaves this sick node. Behind a Kubernetes Service or any
      * other TCP load balancer, only a new connection reaches another node.
      */
-    private boolean sendsClientElsewhere(Answer answer) {
-        return counted
+    private boolean shouldShedClient(Answer answer) {
+        return admitted
                 && answer.status() >= UNAVAILABLE
                 && owner.health().node().diagnosis().shedsTraffic();
     }
@@ -564,7 +567,7 @@ final class ServerExchange implements Exchange {
     private Future<Void> write(HttpServerResponse response, Answer answer) {
         response.setStatusCode(answer.status());
         sentBytes = answer.length();
-        visit.sign(answer.status(), answer.parts());
+        auth.sign(answer.status(), answer.parts());
         // No other code sets these headers, and adding a header costs less than replacing one.
         response.headers()
                 .add(REQUEST_ID, requestId)
@@ -578,7 +581,7 @@ final class ServerExchange implements Exchange {
         if (sickness != null) {
             response.headers().add(Sickness.HEADER, sickness);
         }
-        if (endsConnection(answer) || sendsClientElsewhere(answer)) {
+        if (shouldCloseConnection(answer) || shouldShedClient(answer)) {
             response.putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
         }
         if (answer.contentType() == null) {

@@ -103,9 +103,9 @@ final class CoordinatorVerticle extends VerticleBase {
         NodeBus bus = ports.bus();
         discovery = Discovery.of(config, stored, address, view, ports);
         PeerStartupWait wait = new PeerStartupWait(discovery, () -> service, view, ports, shared.timers());
-        requests = loop.serveRequests(wait.before(CoordinatorService::request));
-        clusterHandlers = bus.serve(NodeBus.Part.COORDINATOR, wait.before((begun, message) -> begun.clusterHandlers()
-                .answer(message)));
+        requests = loop.serveRequests(wait.wrap(CoordinatorService::request));
+        clusterHandlers = bus.serve(NodeBus.Part.COORDINATOR, wait.wrap((begun, message) -> begun.clusterHandlers()
+                .dispatch(message)));
         routes = new KvBusRoutes(vertx, config, shared.clock(), followers);
         if (config.access().bus()) {
             routes.start();

@@ -184,7 +184,7 @@ final class HttpVerticle extends VerticleBase {
      */
     private Future<Void> farewell(int maxPeriods) {
         return vertx.timer(timers.farewellMillis(), TimeUnit.MILLISECONDS)
-                .compose(over -> maxPeriods > 1 && api.quietMillis() < timers.farewellMillis()
+                .compose(over -> maxPeriods > 1 && api.idleMillis() < timers.farewellMillis()
                         ? farewell(maxPeriods - 1)
                         : Future.succeededFuture());
     }

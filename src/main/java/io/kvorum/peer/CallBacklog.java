@@ -58,7 +58,7 @@ final class CallBacklog {
     /** Returns one peer's share of this backlog, which all batchers for that peer use. */
     PeerBatcher.Memory of(BooleanSupplier isResponsive) {
         return new PeerBatcher.Memory() {
-            private long ofPeer;
+            private long peerBytes;
 
             @Override
             public boolean tryTake(int itemBytes, boolean mustQueue) {
@@ -77,7 +77,7 @@ final class CallBacklog {
                 if (mustQueue && bytes > HARD_LIMIT_FACTOR * max) {
                     return true;
                 }
-                boolean exceedsAllowance = ofPeer > max / ALLOWANCE_DIVISOR || bytes > ALLOWANCE_LIMIT_FACTOR * max;
+                boolean exceedsAllowance = peerBytes > max / ALLOWANCE_DIVISOR || bytes > ALLOWANCE_LIMIT_FACTOR * max;
                 return exceedsAllowance && !isResponsive.getAsBoolean() && isAnyPeerResponsive.getAsBoolean();
             }
 
@@ -88,7 +88,7 @@ final class CallBacklog {
 
             private void add(long change) {
                 bytes += change;
-                ofPeer += change;
+                peerBytes += change;
             }
         };
     }

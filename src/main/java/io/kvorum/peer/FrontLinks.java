@@ -33,8 +33,8 @@ public final class FrontLinks {
         /** See {@link Peers#observe}. */
         void observe(String address, Wire.Reply reply);
 
-        /** See {@link Peers#learnt}. Completes on the front loop. */
-        Future<Void> learnt(String address, Wire.Reply reply);
+        /** See {@link Peers#awaitTopology}. Completes on the front loop. */
+        Future<Void> awaitTopology(String address, Wire.Reply reply);
     }
 
     /** The cluster state that the home loop has published. Each supplier may be called from any thread. */
@@ -67,7 +67,7 @@ public final class FrontLinks {
         PeerLink link = links.get(node);
         if (link == null || !link.peer().equals(atHome.peer())) {
             links.keySet().removeIf(former -> peers.link(former).isEmpty());
-            link = new PeerLink(atHome.peer(), http, backlog, clock, soon, peers.settings(), this::learnt);
+            link = new PeerLink(atHome.peer(), http, backlog, clock, soon, peers.settings(), this::awaitTopology);
             links.put(node, link);
         }
         return Optional.of(link);
@@ -79,22 +79,24 @@ public final class FrontLinks {
     }
 
     private void observe(String address, Wire.Reply reply) {
-        if (isNews(reply)) {
+        if (hasNewClusterState(reply)) {
             home.observe(address, reply);
         }
     }
 
-    private Future<Void> learnt(String address, Wire.Reply reply) {
+    private Future<Void> awaitTopology(String address, Wire.Reply reply) {
         // The order of the two checks matters: the home loop publishes new information before it is on disk.
-        return isNews(reply) || peers.isLearning() ? home.learnt(address, reply) : Future.succeededFuture();
+        return hasNewClusterState(reply) || peers.isLearning()
+                ? home.awaitTopology(address, reply)
+                : Future.succeededFuture();
     }
 
-    private boolean isNews(Wire.Reply reply) {
+    private boolean hasNewClusterState(Wire.Reply reply) {
         String node = reply.header(InternalHeaders.NODE);
         String incarnation = reply.header(InternalHeaders.INCARNATION);
         return node == null
                 || incarnation == null
-                || !Peers.tellsOf(known.topology().get(), reply)
+                || !Peers.reportsTopology(known.topology().get(), reply)
                 || !known.incarnations().get().agree(node, incarnation, reply.header(InternalHeaders.KNOWS))
                 || !known.levels().get().agree(node, reply.header(InternalHeaders.LEVEL));
     }

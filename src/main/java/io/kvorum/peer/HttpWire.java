@@ -44,7 +44,7 @@ public final class HttpWire implements Wire, AutoCloseable {
     private static final int MAX_DISCOVERY_BYTES = 16 << 20;
 
     private final HttpClient client;
-    private final HttpClient forwards;
+    private final HttpClient forwardClient;
     private final Dialer dialer;
     private final AddressCache addresses;
     private final AddressFallback fallback;
@@ -53,32 +53,33 @@ public final class HttpWire implements Wire, AutoCloseable {
      * Creates a transport that owns both clients, and closes them when it is closed.
      *
      * @param client for calls that the peer answers by itself, whose connections are soon free again
-     * @param forwards for forwarded writes
+     * @param forwardClient for forwarded writes
      * @param names resolves the peers' host names. The clients' own resolver is not used, because the application that
      *     created Vert.x controls it
      */
     public HttpWire(
-            HttpClient client, HttpClient forwards, Dialer dialer, Names names, Clock clock, Scheduler scheduler) {
+            HttpClient client, HttpClient forwardClient, Dialer dialer, Names names, Clock clock, Scheduler scheduler) {
         this.dialer = dialer;
         this.client = client;
-        this.forwards = forwards;
+        this.forwardClient = forwardClient;
         this.addresses = AddressCache.forPeers(names, clock::nanoTime, scheduler);
         this.fallback =
                 AddressFallback.forPeers(addresses, clock::nanoTime, TlsFailures.HandshakeException.class::isInstance);
     }
 
     /** Creates a transport without TLS. */
-    public HttpWire(HttpClient client, HttpClient forwards, Names names, Clock clock, Scheduler scheduler) {
-        this(client, forwards, Dialer.PLAIN, names, clock, scheduler);
+    public HttpWire(HttpClient client, HttpClient forwardClient, Names names, Clock clock, Scheduler scheduler) {
+        this(client, forwardClient, Dialer.PLAIN, names, clock, scheduler);
     }
 
     @Override
     public Future<Reply> call(Call call) {
         return send(call)
-                .compose(reply -> asksForTls(reply) && dialer.turnToTls() ? send(call) : Future.succeededFuture(reply));
+                .compose(
+                        reply -> requiresTls(reply) && dialer.turnToTls() ? send(call) : Future.succeededFuture(reply));
     }
 
-    private static boolean asksForTls(Reply reply) {
+    private static boolean requiresTls(Reply reply) {
         return reply.status() == FailureCode.TLS_REQUIRED.status()
                 && PeerHttp.problem(reply).code() == FailureCode.TLS_REQUIRED;
     }
@@ -91,11 +92,13 @@ public final class HttpWire implements Wire, AutoCloseable {
                 .setPort(target.port())
                 .setURI(call.path())
                 .setTimeout(call.timeoutMillis());
-        return (SeedProbe.PATHS.contains(call.path()) ? byWebClient(call, options) : byCoreClient(call, options))
+        return (SeedProbe.PATHS.contains(call.path())
+                        ? sendWithWebClient(call, options)
+                        : sendWithCoreClient(call, options))
                 .recover(failure -> Future.failedFuture(TlsFailures.ofCall(failure)));
     }
 
-    private Future<Reply> byCoreClient(Call call, RequestOptions options) {
+    private Future<Reply> sendWithCoreClient(Call call, RequestOptions options) {
         return connect(call, options)
                 .compose(request -> call.body() == null ? request.send() : send(request, call.body()))
                 .compose(response -> {
@@ -118,11 +121,11 @@ public final class HttpWire implements Wire, AutoCloseable {
         });
     }
 
-    private Future<Reply> byWebClient(Call call, RequestOptions options) {
+    private Future<Reply> sendWithWebClient(Call call, RequestOptions options) {
         // Web Client's response does not expose its connection, which may be closed by the time the body has arrived.
         AtomicBoolean isCertified = new AtomicBoolean();
         Function<RequestOptions, Future<HttpClientRequest>> connect =
-                asked -> connect(call, asked).onSuccess(request -> request.response()
+                requestOptions -> connect(call, requestOptions).onSuccess(request -> request.response()
                         .onSuccess(response -> isCertified.set(isCertified(call, response))));
         return WebRequests.send(client, connect, options, call.body(), MAX_DISCOVERY_BYTES)
                 .map(response ->
@@ -133,7 +136,7 @@ public final class HttpWire implements Wire, AutoCloseable {
     private void watchResponse(Call call, RequestOptions options, HttpClientRequest request) {
         if (options.getServer() instanceof SocketAddress server) {
             request.response().onComplete(response -> {
-                if (response.failed() || !isWhoWasMeant(call, response.result())) {
+                if (response.failed() || !isFromIntendedNode(call, response.result())) {
                     addresses.tryLast(Target.of(options), server.host());
                 }
             });
@@ -148,7 +151,7 @@ public final class HttpWire implements Wire, AutoCloseable {
     /** Opens a request with the call's headers, without sending anything yet. */
     private Future<HttpClientRequest> connect(Call call, RequestOptions options) {
         boolean forward = PeerCalls.isForward(call.path());
-        return connect(call, options, forward ? forwards : client)
+        return connect(call, options, forward ? forwardClient : client)
                 .compose(
                         request -> {
                             watchResponse(call, options, request);
@@ -158,7 +161,7 @@ public final class HttpWire implements Wire, AutoCloseable {
                             }
                             return Future.succeededFuture(request);
                         },
-                        failure -> Future.failedFuture(unsent(failure, forward)));
+                        failure -> Future.failedFuture(asDefiniteFailure(failure, forward)));
     }
 
     /**
@@ -166,30 +169,30 @@ public final class HttpWire implements Wire, AutoCloseable {
      * service do, and this node may be one of them. A call that names no receiver is meant for any node that can help,
      * which excludes a new node: it has nothing to report and responds with 204.
      */
-    private static boolean isWhoWasMeant(Call call, HttpClientResponse response) {
+    private static boolean isFromIntendedNode(Call call, HttpClientResponse response) {
         String node = call.headers().get(InternalHeaders.RECEIVER);
         return node == null ? response.statusCode() == OK : node.equals(response.getHeader(InternalHeaders.NODE));
     }
 
-    private Future<HttpClientRequest> connect(Call call, RequestOptions options, HttpClient through) {
+    private Future<HttpClientRequest> connect(Call call, RequestOptions options, HttpClient httpClient) {
         String node = call.headers().get(InternalHeaders.RECEIVER);
-        return fallback.connect(options, call.timeoutMillis(), attempt -> dial(through, attempt, node));
+        return fallback.connect(options, call.timeoutMillis(), attempt -> dial(httpClient, attempt, node));
     }
 
     /**
      * Turns the exception of a closed client into a failed future, because timers still make calls while the node
      * stops.
      */
-    private Future<HttpClientRequest> dial(HttpClient through, RequestOptions options, String node) {
+    private Future<HttpClientRequest> dial(HttpClient httpClient, RequestOptions options, String node) {
         try {
-            return dialer.dial(through, options, node);
+            return dialer.dial(httpClient, options, node);
         } catch (IllegalStateException closed) {
             return Future.failedFuture(new ConnectException("this node is stopping (" + closed.getMessage() + ")"));
         }
     }
 
     /** Translates a failure to get a connection into a definite one, because nothing was sent. */
-    private static Throwable unsent(Throwable failure, boolean forward) {
+    private static Throwable asDefiniteFailure(Throwable failure, boolean forward) {
         if (failure instanceof SocketException && !(failure instanceof ConnectException)) {
             return new ConnectException(failure.getMessage());
         }
@@ -221,6 +224,6 @@ public final class HttpWire implements Wire, AutoCloseable {
     @Override
     public void close() {
         client.close();
-        forwards.close();
+        forwardClient.close();
     }
 }

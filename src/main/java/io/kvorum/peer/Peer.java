@@ -27,7 +27,7 @@ final class Peer {
      * The failures expected of a node that has not started yet. Any other failure means that the peer is running and
      * refuses this node.
      */
-    private static final Set<FailureCode> MEANING_SILENT =
+    private static final Set<FailureCode> NOT_STARTED_CODES =
             EnumSet.of(FailureCode.UNAVAILABLE, FailureCode.OUTCOME_UNKNOWN, FailureCode.NOT_READY);
 
     /** How long after its start a node may be slow or not ready, and still be about to respond. */
@@ -42,15 +42,16 @@ final class Peer {
     private final PeerLog log;
 
     /** When this node learned of the peer. */
-    private final long sinceNanos;
+    private final long knownSinceNanos;
+
     private volatile String address;
     /** Whether the current outage has been logged. */
-    private boolean reported;
+    private boolean outageLogged;
     /** How many calls of the current outage another cluster has refused. That cause is logged even if the outage was. */
     private long foreignRefusals;
 
     /** Whether the last call succeeded. Unlike {@link #reachable}, this is false before the first call. */
-    private volatile boolean answers;
+    private volatile boolean lastCallSucceeded;
     /** The {@link Sickness#HEADER} of the peer's last successful response; null if that response had none. */
     private volatile String sickness;
 
@@ -58,7 +59,7 @@ final class Peer {
      * Whether only pings may probe the peer while it is down, so that no request pays for a probe that fails slowly or
      * ambiguously. Any response clears it.
      */
-    private volatile boolean isLeftToPings;
+    private volatile boolean isPingOnly;
 
     /** When this node learned of the peer, or of the peer's latest start. */
     private long startedNanos;
@@ -70,10 +71,10 @@ final class Peer {
      * A call that failed in a way that counts against the peer's health.
      *
      * @param wasSlow whether the call took a large part of a timeout to fail
-     * @param metProxy whether a proxy or another server accepts calls at the peer's address, and fails them with an
+     * @param viaProxy whether a proxy or another server accepts calls at the peer's address, and fails them with an
      *     unknown outcome
      */
-    record FailedCall(KvorumException why, long beganNanos, boolean wasSlow, boolean metProxy) {}
+    record FailedCall(KvorumException error, long beganNanos, boolean wasSlow, boolean viaProxy) {}
 
     Peer(String node, String address, PeerHealth health, Clock clock, PeerLog log) {
         this.node = node;
@@ -81,8 +82,8 @@ final class Peer {
         this.health = health;
         this.clock = clock;
         this.log = log;
-        this.sinceNanos = clock.nanoTime();
-        this.startedNanos = sinceNanos;
+        this.knownSinceNanos = clock.nanoTime();
+        this.startedNanos = knownSinceNanos;
     }
 
     String node() {
@@ -97,17 +98,17 @@ final class Peer {
         address = newAddress;
     }
 
-    /** Tries to admit a call. While the peer is down, this claims the next probe; see {@link PeerHealth#allowsCall}. */
-    boolean allowsCall() {
-        return health.reachable() || allowsProbe();
+    /** Tries to admit a call. While the peer is down, this claims the next probe; see {@link PeerHealth#tryAdmitCall}. */
+    boolean tryAdmitCall() {
+        return health.reachable() || tryAdmitProbe();
     }
 
-    private synchronized boolean allowsProbe() {
-        return health.allowsCall(clock.nanoTime());
+    private synchronized boolean tryAdmitProbe() {
+        return health.tryAdmitCall(clock.nanoTime());
     }
 
     /** The failure for a call that is not sent because the peer is down. */
-    synchronized KvorumException down() {
+    synchronized KvorumException downFailure() {
         long failures = health.consecutiveFailures();
         return new KvorumException(
                 FailureCode.UNAVAILABLE,
@@ -117,31 +118,32 @@ final class Peer {
     }
 
     /** Records a successful response, with the sickness that the peer reported in it. */
-    void answered(String sicknessOrNull) {
+    void responded(String sicknessOrNull) {
         sickness = sicknessOrNull;
-        answered();
+        responded();
     }
 
     /** Records that the peer has responded, which ends any outage. */
-    synchronized void answered() {
-        isLeftToPings = false;
+    synchronized void responded() {
+        isPingOnly = false;
         foreignRefusals = 0;
         // A peer with a hung disk answers each ping and fails each write. The log shows that as one outage.
-        if ((reported || !health.reachable()) && !Sickness.DISK_HUNG.wireName().equals(sickness)) {
-            if (reported) {
+        if ((outageLogged || !health.reachable())
+                && !Sickness.DISK_HUNG.wireName().equals(sickness)) {
+            if (outageLogged) {
                 log.reachableAgain(node, address);
             } else {
                 log.reachable(node, address);
             }
-            reported = false;
+            outageLogged = false;
         }
         health.succeeded(clock.nanoTime());
-        answers = true;
+        lastCallSucceeded = true;
     }
 
     /** Whether a call has succeeded, and none has failed since. */
-    boolean answers() {
-        return answers;
+    boolean lastCallSucceeded() {
+        return lastCallSucceeded;
     }
 
     boolean isSick() {
@@ -152,7 +154,7 @@ final class Peer {
      * Whether the peer has responded within the given time, has failed no call since, and does not report itself sick.
      */
     synchronized boolean wasHealthyWithin(long millis) {
-        return answers
+        return lastCallSucceeded
                 && !isSick()
                 && clock.nanoTime() - health.lastContactNanos().orElseThrow() < TimeUnit.MILLISECONDS.toNanos(millis);
     }
@@ -160,12 +162,12 @@ final class Peer {
     /**
      * If the peer is down and fails calls slowly or through a proxy, only pings may probe it until it responds again.
      */
-    synchronized void leaveToPings() {
-        isLeftToPings = !health.reachable() && (lastFailed.wasSlow() || lastFailed.metProxy());
+    synchronized void restrictToPings() {
+        isPingOnly = !health.reachable() && (lastFailed.wasSlow() || lastFailed.viaProxy());
     }
 
-    boolean isLeftToPings() {
-        return isLeftToPings && !health.reachable();
+    boolean isPingOnly() {
+        return isPingOnly && !health.reachable();
     }
 
     synchronized void started() {
@@ -186,7 +188,7 @@ final class Peer {
             return isStarting;
         }
         return lastFailed.beganNanos() - arrivedNanos < 0
-                || (isStarting && lastFailed.why().code() == FailureCode.NOT_READY);
+                || (isStarting && lastFailed.error().code() == FailureCode.NOT_READY);
     }
 
     /**
@@ -194,11 +196,11 @@ final class Peer {
      *
      * @param measured whether the call's duration is a sample of the peer's usual response time
      */
-    <A> Future<A> awaiting(boolean measured, Supplier<Future<A>> call) {
+    <A> Future<A> track(boolean measured, Supplier<Future<A>> call) {
         long began = clock.nanoTime();
-        Future<A> answer = call.get();
+        Future<A> response = call.get();
         callBegan(began);
-        return answer.andThen(result -> callEnded(began, measured && result.succeeded()));
+        return response.andThen(result -> callEnded(began, measured && result.succeeded()));
     }
 
     private synchronized void callBegan(long beganNanos) {
@@ -228,32 +230,32 @@ final class Peer {
 
     /** Marks the peer as down, and logs the outage unless it has been logged already. */
     synchronized void failed(FailedCall call, Throwable cause) {
-        answers = false;
+        lastCallSucceeded = false;
         lastFailed = call;
         // A request that probes a closed port fails definitely, but behind a proxy each such write would be left in
         // doubt.
-        isLeftToPings |= call.metProxy();
-        KvorumException why = call.why();
+        isPingOnly |= call.viaProxy();
+        KvorumException error = call.error();
         long now = clock.nanoTime();
         String reason = PeerHttp.reason(cause);
         if (cause instanceof ForeignClusterException && ++foreignRefusals == REFUSALS_TO_WARN) {
             log.unavailable(node, address, reason);
-            reported = true;
-        } else if (mayNotHaveStarted(why, now)) {
+            outageLogged = true;
+        } else if (mayNotHaveStarted(error, now)) {
             if (health.reachable()) {
                 log.notYetReachable(node, address, reason);
             }
-        } else if (!reported) {
+        } else if (!outageLogged) {
             log.unavailable(node, address, reason);
-            reported = true;
+            outageLogged = true;
         }
         health.failed(now);
     }
 
-    private boolean mayNotHaveStarted(KvorumException why, long nowNanos) {
+    private boolean mayNotHaveStarted(KvorumException error, long nowNanos) {
         return health.lastContactNanos().isEmpty()
-                && nowNanos - sinceNanos < FIRST_CONTACT_NANOS
-                && MEANING_SILENT.contains(why.code());
+                && nowNanos - knownSinceNanos < FIRST_CONTACT_NANOS
+                && NOT_STARTED_CODES.contains(error.code());
     }
 
     /** Whether the last call succeeded. If it did not, pings detect when the peer is back. */

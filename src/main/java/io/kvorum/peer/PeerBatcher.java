@@ -55,9 +55,9 @@ final class PeerBatcher<I, O> {
     private int itemsInFlight;
     private long bytesInFlight;
     private int largeInFlight;
-    private boolean sendDue;
+    private boolean sendScheduled;
     /** A copy of the queue's length for metrics scrapes, because the queue itself is not thread-safe. */
-    private volatile int shownWaiting;
+    private volatile int publishedWaiting;
 
     /** One call that carries a batch. */
     @FunctionalInterface
@@ -127,16 +127,16 @@ final class PeerBatcher<I, O> {
         waiting.add(entry);
         waitingBytes += bytes;
         waitingUnsized += isUnsized.test(item) ? 1 : 0;
-        shownWaiting = waiting.size();
+        publishedWaiting = waiting.size();
         sendSoon();
         return entry.promise().future();
     }
 
     private void sendSoon() {
-        if (!sendDue && maySend()) {
-            sendDue = true;
+        if (!sendScheduled && maySend()) {
+            sendScheduled = true;
             soon.accept(() -> {
-                sendDue = false;
+                sendScheduled = false;
                 sendNext();
             });
         }
@@ -169,7 +169,7 @@ final class PeerBatcher<I, O> {
                 send(batch, needed);
             }
         }
-        shownWaiting = waiting.size();
+        publishedWaiting = waiting.size();
     }
 
     private List<Entry<I, O>> takeBatch() {
@@ -214,7 +214,7 @@ final class PeerBatcher<I, O> {
             bytesInFlight += entry.bytes();
             longest = Math.max(longest, TimeUnit.NANOSECONDS.toMillis(entry.deadlineNanos() - now));
         }
-        sent(items, longest).onComplete(done -> {
+        trySend(items, longest).onComplete(done -> {
             inFlight--;
             largeInFlight -= large;
             itemsInFlight -= batch.size();
@@ -240,7 +240,7 @@ final class PeerBatcher<I, O> {
      * Sends a batch, and turns an exception into a failed future. Otherwise the call would stay in flight and block the
      * queue forever.
      */
-    private Future<List<Future<O>>> sent(List<I> items, long timeoutMillis) {
+    private Future<List<Future<O>>> trySend(List<I> items, long timeoutMillis) {
         try {
             return call.send(items, timeoutMillis);
         } catch (RuntimeException e) {
@@ -257,11 +257,11 @@ final class PeerBatcher<I, O> {
         }
         waitingBytes = 0;
         waitingUnsized = 0;
-        shownWaiting = 0;
+        publishedWaiting = 0;
     }
 
     /** The number of unsent items. Callable from any thread. */
     int waiting() {
-        return shownWaiting;
+        return publishedWaiting;
     }
 }

@@ -36,11 +36,11 @@ import java.util.function.Supplier;
  */
 final class PeerHttp {
     /** The error responses which mean that the intended node is not serving at the address. */
-    private static final Set<FailureCode> MEANING_ABSENT =
+    private static final Set<FailureCode> NODE_ABSENT_CODES =
             EnumSet.of(FailureCode.NOT_READY, FailureCode.WRONG_NODE, FailureCode.FOREIGN_CLUSTER);
 
     /** The error responses with which a peer denies this node access. */
-    private static final Set<FailureCode> AT_THE_DOOR = EnumSet.of(
+    private static final Set<FailureCode> ACCESS_DENIED_CODES = EnumSet.of(
             FailureCode.TLS_REQUIRED, FailureCode.UNAUTHENTICATED, FailureCode.FORBIDDEN, FailureCode.FOREIGN_HOST);
 
     private static final String VERSION = BuildVersion.read();
@@ -83,8 +83,8 @@ final class PeerHttp {
     }
 
     /** Like {@link #call}, but decodes the response, without checking which node sent it. */
-    <Q, A> Future<A> ask(PeerCall<Q, A> call, Q message, String node, String address, long timeoutMillis) {
-        return call(call, message, node, address, timeoutMillis).map(reply -> answer(call, message, reply));
+    <Q, A> Future<A> callAndDecode(PeerCall<Q, A> call, Q message, String node, String address, long timeoutMillis) {
+        return call(call, message, node, address, timeoutMillis).map(reply -> decodeResponse(call, message, reply));
     }
 
     /**
@@ -122,8 +122,8 @@ final class PeerHttp {
                     if (!isFromNode(reply)) {
                         return Future.failedFuture(new ProxyReplyException(reply.status()));
                     }
-                    if (isTurnedAway(reply)) {
-                        return Future.failedFuture(new ConnectException("it " + denial(reply)));
+                    if (isAccessDenied(reply)) {
+                        return Future.failedFuture(new ConnectException("it " + denialReason(reply)));
                     }
                     // The headers from a node of another cluster say nothing about this cluster.
                     if (reply.status() != FailureCode.FOREIGN_CLUSTER.status()) {
@@ -140,19 +140,19 @@ final class PeerHttp {
      */
     private Future<Wire.Reply> requireLevelInUse(Wire.Reply reply) {
         String node = reply.header(InternalHeaders.NODE);
-        String told = reply.header(InternalHeaders.LEVEL);
+        String peerLevels = reply.header(InternalHeaders.LEVEL);
         Levels own = levels.get();
-        boolean toldOfItself = node != null && reply.header(InternalHeaders.INCARNATION) != null;
-        if (!toldOfItself || !own.isTooLittle(told) || !topology.get().isMember(node)) {
+        boolean identifiesItself = node != null && reply.header(InternalHeaders.INCARNATION) != null;
+        if (!identifiesItself || !own.isTooLittle(peerLevels) || !topology.get().isMember(node)) {
             return Future.succeededFuture(reply);
         }
         return Future.failedFuture(new UnusableReplyException(
-                SpokenLevels.parse(told).tooLittle(node, own.own().uses(), VERSION)));
+                SpokenLevels.parse(peerLevels).tooLittle(node, own.own().uses(), VERSION)));
     }
 
     private Map<String, String> headers(String node, long timeoutMillis) {
         Topology current = topology.get();
-        Incarnations told = incarnations.get();
+        Incarnations currentIncarnations = incarnations.get();
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put(InternalHeaders.CLUSTER, settings.cluster());
         ClusterId.of(current).ifPresent(id -> headers.put(ClusterId.HEADER, id));
@@ -165,11 +165,11 @@ final class PeerHttp {
         headers.put(InternalHeaders.ADDRESS, settings.address());
         headers.put(InternalHeaders.EPOCH, Long.toString(current.epoch()));
         headers.put(InternalHeaders.TOPOLOGY, current.digest());
-        headers.put(InternalHeaders.INCARNATION, told.ownText());
+        headers.put(InternalHeaders.INCARNATION, currentIncarnations.ownText());
         headers.put(InternalHeaders.LEVEL, levels.get().ownText());
         if (node != null) {
             headers.put(InternalHeaders.RECEIVER, node);
-            String known = told.knownText(node);
+            String known = currentIncarnations.knownText(node);
             if (known != null) {
                 headers.put(InternalHeaders.KNOWS, known);
             }
@@ -187,19 +187,20 @@ final class PeerHttp {
     static boolean isFromNode(Wire.Reply reply) {
         return reply.status() / 100 == 2
                 ? reply.header(InternalHeaders.NODE) != null && reply.header(InternalHeaders.CLUSTER) == null
-                : ownProblem(reply) != null;
+                : parseProblemOrNull(reply) != null;
     }
 
     /**
      * Whether the peer denied this node access. The peer then counts as down, and the denial is not passed on to this
      * node's clients.
      */
-    static boolean isTurnedAway(Wire.Reply reply) {
-        return reply.status() / 100 == 4 && AT_THE_DOOR.contains(problem(reply).code());
+    static boolean isAccessDenied(Wire.Reply reply) {
+        return reply.status() / 100 == 4
+                && ACCESS_DENIED_CODES.contains(problem(reply).code());
     }
 
     /** Explains why the peer denied this node access, as the rest of a sentence whose subject is the peer. */
-    static String denial(Wire.Reply reply) {
+    static String denialReason(Wire.Reply reply) {
         KvorumException problem = problem(reply);
         return problem.code() == FailureCode.TLS_REQUIRED
                 ? "requires TLS (tls.mode=required), but this node connected without TLS. Enable TLS on this node"
@@ -207,7 +208,7 @@ final class PeerHttp {
     }
 
     static KvorumException problem(Wire.Reply response) {
-        KvorumException problem = ownProblem(response);
+        KvorumException problem = parseProblemOrNull(response);
         return problem != null
                 ? problem
                 : new KvorumException(
@@ -219,7 +220,7 @@ final class PeerHttp {
      * Parses a node's problem document, or returns null for any other body. The type is checked because proxies use
      * codes such as "unavailable" too.
      */
-    private static KvorumException ownProblem(Wire.Reply response) {
+    private static KvorumException parseProblemOrNull(Wire.Reply response) {
         try {
             JsonObject problem = PlainJson.object(response.body());
             if (!problem.getString("type", "").startsWith(ProblemJson.TYPE_PREFIX)) {
@@ -235,9 +236,9 @@ final class PeerHttp {
     }
 
     /** Decodes a reply; throws {@link KvorumException} if it is malformed. */
-    static <Q, A> A answer(PeerCall<Q, A> call, Q message, Wire.Reply reply) {
+    static <Q, A> A decodeResponse(PeerCall<Q, A> call, Q message, Wire.Reply reply) {
         try {
-            return call.answer().read(message, reply.body());
+            return call.response().read(message, reply.body());
         } catch (MalformedRecordException e) {
             throw new KvorumException(
                     FailureCode.OUTCOME_UNKNOWN,
@@ -250,17 +251,17 @@ final class PeerHttp {
      * example through a cached host name after restarts. Crediting that node's response to the intended node would
      * count one replica twice.
      */
-    static Future<Wire.Reply> from(String node, Wire.Reply response) {
-        String answering = response.header(InternalHeaders.NODE);
-        return node.equals(answering)
+    static Future<Wire.Reply> requireFrom(String node, Wire.Reply response) {
+        String responder = response.header(InternalHeaders.NODE);
+        return node.equals(responder)
                 ? Future.succeededFuture(response)
                 : Future.failedFuture(
-                        new UnusableReplyException("a different node (" + answering + ") answered at that address"));
+                        new UnusableReplyException("a different node (" + responder + ") answered at that address"));
     }
 
     /** Translates a failed call into a failure whose code says whether the call may have been applied. */
-    KvorumException explained(String node, String address, Throwable failure) {
-        return explained("Node " + node + " at " + address, failure);
+    KvorumException translateFailure(String node, String address, Throwable failure) {
+        return translateFailure("Node " + node + " at " + address, failure);
     }
 
     /**
@@ -268,7 +269,7 @@ final class PeerHttp {
      *
      * @param where names the peer, as the subject of the message
      */
-    static KvorumException explained(String where, Throwable failure) {
+    static KvorumException translateFailure(String where, Throwable failure) {
         if (failure instanceof KvorumException known) {
             return known;
         }
@@ -300,8 +301,8 @@ final class PeerHttp {
      * @param failure the failure as {@link #call} reported it
      */
     static boolean meansDown(Throwable failure) {
-        return failure instanceof KvorumException answered
-                ? MEANING_ABSENT.contains(answered.code())
+        return failure instanceof KvorumException errorResponse
+                ? NODE_ABSENT_CODES.contains(errorResponse.code())
                 : !(failure instanceof ConnectionPoolTooBusyException);
     }
 }

@@ -32,12 +32,12 @@ final class PeerLink {
     private final Peer peer;
     private final PeerHttp http;
     private final Clock clock;
-    private final BiFunction<String, Wire.Reply, Future<Void>> learnt;
+    private final BiFunction<String, Wire.Reply, Future<Void>> awaitTopology;
     /**
      * The minimum timeout whose expiry counts against the peer. A call with less time lost the rest while its items
      * were queued.
      */
-    private final long fairMillis;
+    private final long minFairTimeoutMillis;
 
     private final PeerBatcher.Memory memory;
     private final PipelinePermits permits;
@@ -45,7 +45,7 @@ final class PeerLink {
     /** A separate batcher for large records, so that a megabyte in transit does not delay small records. */
     private final PeerBatcher<Record, Void> largeStores;
 
-    private final PeerBatcher<FetchCodec.Asked, Record> fetches;
+    private final PeerBatcher<FetchCodec.FetchItem, Record> fetches;
     private final PeerBatcher<PaxosMessage, Vote> paxosWrites;
     private final PeerBatcher<PaxosMessage, Vote> largePaxosWrites;
     /** A separate batcher for Paxos reads, which need no disk write and must not wait behind messages that do. */
@@ -58,12 +58,13 @@ final class PeerLink {
 
     /** The earliest time at which {@link #recheck} sends another ping. */
     private long nextRecheckNanos;
+
     private int pingsInFlight;
 
     /**
      * @param backlog shared by all links of the loop
      * @param soon runs a task after the loop has handled the events that have already arrived
-     * @param learnt completes when this node has learned the topology that a response from an address announced; fails
+     * @param awaitTopology completes when this node has learned the topology that a response from an address announced; fails
      *     if it could not
      */
     PeerLink(
@@ -73,19 +74,19 @@ final class PeerLink {
             Clock clock,
             Consumer<Runnable> soon,
             PeerSettings settings,
-            BiFunction<String, Wire.Reply, Future<Void>> learnt) {
+            BiFunction<String, Wire.Reply, Future<Void>> awaitTopology) {
         this.peer = peer;
         this.http = http;
         this.memory = backlog.of(peer::isResponsive);
         this.permits = backlog.newPermits();
         this.clock = clock;
-        this.learnt = learnt;
+        this.awaitTopology = awaitTopology;
         this.nextRecheckNanos = clock.nanoTime();
         this.timeoutMillis = settings.peerTimeoutMillis();
-        this.fairMillis = settings.peerTimeoutMillis() / 2;
+        this.minFairTimeoutMillis = settings.peerTimeoutMillis() / 2;
         this.stores = newBatcher(PeerCalls.REPLICATE, record -> record.line().length + 1, soon, settings);
         this.largeStores = newBatcher(PeerCalls.REPLICATE, record -> record.line().length + 1, soon, settings);
-        this.fetches = newBatcher(PeerCalls.FETCH, FetchCodec.Asked::length, soon, settings);
+        this.fetches = newBatcher(PeerCalls.FETCH, FetchCodec.FetchItem::length, soon, settings);
         this.paxosWrites = newBatcher(PeerCalls.VOTE, VoteCodec::length, soon, settings);
         this.paxosReads = newBatcher(PeerCalls.VOTE, VoteCodec::length, soon, settings);
         this.largePaxosWrites = newBatcher(PeerCalls.VOTE, VoteCodec::length, soon, settings);
@@ -97,7 +98,7 @@ final class PeerLink {
             Consumer<Runnable> soon,
             PeerSettings settings) {
         return new PeerBatcher<>(
-                (items, timeout) -> peer.awaiting(true, () -> send(call, items, timeout)),
+                (items, timeout) -> peer.track(true, () -> send(call, items, timeout)),
                 weigher,
                 PeerLink::isUnsized,
                 memory,
@@ -113,7 +114,7 @@ final class PeerLink {
      * it has none if this node lacks the key.
      */
     private static boolean isUnsized(Object item) {
-        return item instanceof FetchCodec.Asked asked && asked.held() == null;
+        return item instanceof FetchCodec.FetchItem fetchItem && fetchItem.held() == null;
     }
 
     Peer peer() {
@@ -138,11 +139,11 @@ final class PeerLink {
      *
      * @param held this node's own record of the key; null if it has none
      */
-    Future<Record> fetch(String key, Replicas.Held held, long deadlineNanos) {
-        return ifAdmitted(() -> fetches.submit(new FetchCodec.Asked(key, held), deadlineNanos))
+    Future<Record> fetch(String key, Replicas.DigestedRecord held, long deadlineNanos) {
+        return ifAdmitted(() -> fetches.submit(new FetchCodec.FetchItem(key, held), deadlineNanos))
                 // Every response contains at least one record, so these retries terminate.
                 .recover(failure ->
-                        failure == FetchCodec.PUT_OFF ? fetch(key, held, deadlineNanos) : Future.failedFuture(failure));
+                        failure == FetchCodec.OMITTED ? fetch(key, held, deadlineNanos) : Future.failedFuture(failure));
     }
 
     Future<Vote> vote(PaxosMessage message, long deadlineNanos) {
@@ -154,16 +155,18 @@ final class PeerLink {
 
     Future<WriteAnswer> forward(WriteRequest request) {
         long remaining = TimeUnit.NANOSECONDS.toMillis(request.deadlineNanos() - clock.nanoTime());
-        return peer.awaiting(false, () -> ask(PeerCalls.COORDINATE, request, Math.max(1, remaining)));
+        return peer.track(false, () -> request(PeerCalls.COORDINATE, request, Math.max(1, remaining)));
     }
 
     /** Pings the peer, and yields its wall clock time if its release reports one. */
     Future<OptionalLong> ping(long timeoutMillis) {
         pingsInFlight++;
-        Future<OptionalLong> answer = peer.awaiting(
+        Future<OptionalLong> response = peer.track(
                 true,
-                () -> peer.allowsCall() ? send(PeerCalls.PING, null, timeoutMillis) : Future.failedFuture(peer.down()));
-        return answer.onComplete(ended -> pingsInFlight--);
+                () -> peer.tryAdmitCall()
+                        ? send(PeerCalls.PING, null, timeoutMillis)
+                        : Future.failedFuture(peer.downFailure()));
+        return response.onComplete(ended -> pingsInFlight--);
     }
 
     int pingsInFlight() {
@@ -182,7 +185,7 @@ final class PeerLink {
         long now = clock.nanoTime();
         if (probe.isComplete() && now - nextRecheckNanos >= 0) {
             nextRecheckNanos = now + TimeUnit.MILLISECONDS.toNanos(Peers.RECHECK_MILLIS);
-            probe = peer.awaiting(true, () -> send(PeerCalls.PING, null, timeoutMillis));
+            probe = peer.track(true, () -> send(PeerCalls.PING, null, timeoutMillis));
         }
     }
 
@@ -192,17 +195,17 @@ final class PeerLink {
     }
 
     /** Calls the peer, unless it is down. */
-    <Q, A> Future<A> ask(PeerCall<Q, A> call, Q message, long timeoutMillis) {
+    <Q, A> Future<A> request(PeerCall<Q, A> call, Q message, long timeoutMillis) {
         return ifAdmitted(() -> send(call, message, timeoutMillis));
     }
 
     /** Makes the call if the failure detector admits it, and otherwise fails fast. */
     private <T> Future<T> ifAdmitted(Supplier<Future<T>> call) {
-        if (peer.isLeftToPings()) {
+        if (peer.isPingOnly()) {
             probe();
-            return Future.failedFuture(peer.down());
+            return Future.failedFuture(peer.downFailure());
         }
-        return peer.allowsCall() ? call.get() : Future.failedFuture(peer.down());
+        return peer.tryAdmitCall() ? call.get() : Future.failedFuture(peer.downFailure());
     }
 
     /** Calls the peer even if it is down, and records the outcome in its health. */
@@ -210,32 +213,32 @@ final class PeerLink {
         long beganNanos = clock.nanoTime();
         boolean isProbe = !peer.reachable();
         return http.call(call, message, peer.node(), peer.address(), timeoutMillis)
-                .compose(reply -> PeerHttp.from(peer.node(), reply))
-                .onSuccess(reply -> peer.answered(reply.header(Sickness.HEADER)))
+                .compose(reply -> PeerHttp.requireFrom(peer.node(), reply))
+                .onSuccess(reply -> peer.responded(reply.header(Sickness.HEADER)))
                 .recover(failure -> {
-                    KvorumException known = http.explained(peer.node(), peer.address(), failure);
-                    if (isAgainstPeer(failure, call, timeoutMillis)) {
+                    KvorumException known = http.translateFailure(peer.node(), peer.address(), failure);
+                    if (countsAgainstPeer(failure, call, timeoutMillis)) {
                         long tookMillis = TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - beganNanos);
-                        boolean wasSlow = tookMillis >= fairMillis;
+                        boolean wasSlow = tookMillis >= minFairTimeoutMillis;
                         // A TCP proxy sends no response of its own, but keeps accepting connections and dropping them.
                         boolean wasDropped = isProbe && !wasSlow && known.code() == FailureCode.OUTCOME_UNKNOWN;
-                        boolean metProxy = failure instanceof ProxyReplyException || wasDropped;
-                        peer.failed(new Peer.FailedCall(known, beganNanos, wasSlow, metProxy), failure);
+                        boolean viaProxy = failure instanceof ProxyReplyException || wasDropped;
+                        peer.failed(new Peer.FailedCall(known, beganNanos, wasSlow, viaProxy), failure);
                         failWaiting();
                     } else if (failure instanceof KvorumException) {
-                        peer.answered();
+                        peer.responded();
                     }
                     return Future.failedFuture(known);
                 })
                 // A response about keys, given under a newer topology, must not be counted under the old topology.
                 .compose(reply -> call.isAboutKeys()
-                        ? learnt.apply(peer.address(), reply).map(reply)
+                        ? awaitTopology.apply(peer.address(), reply).map(reply)
                         : Future.succeededFuture(reply))
-                .map(reply -> PeerHttp.answer(call, message, reply));
+                .map(reply -> PeerHttp.decodeResponse(call, message, reply));
     }
 
     /** Whether a failed call is evidence that the peer is down. */
-    private boolean isAgainstPeer(Throwable failure, PeerCall<?, ?> call, long timeoutMillis) {
+    private boolean countsAgainstPeer(Throwable failure, PeerCall<?, ?> call, long timeoutMillis) {
         if (failure instanceof ProxyReplyException proxy && proxy.isTooLarge()) {
             // Smaller calls may still get through the proxy, and a ping finds out whether they do.
             return call.route().type() == null;
@@ -247,20 +250,21 @@ final class PeerLink {
                 || call.equals(PeerCalls.PACKED_KEYS)
                 || call.equals(WatchCalls.SWEEP)
                 || call.equals(WatchCalls.REPLAY)
-                || (call.isAboutKeys() && timeoutMillis < fairMillis);
+                || (call.isAboutKeys() && timeoutMillis < minFairTimeoutMillis);
         // A peer that responds to other calls is only busy. Marking it down would fail everything queued for it, and
         // the retries would make it busier.
         return PeerHttp.meansDown(failure)
-                && !(failure instanceof TimeoutException && (mayTakeLonger || peer.wasHealthyWithin(fairMillis)));
+                && !(failure instanceof TimeoutException
+                        && (mayTakeLonger || peer.wasHealthyWithin(minFairTimeoutMillis)));
     }
 
     private void failWaiting() {
-        stores.failWaiting(peer.down());
-        largeStores.failWaiting(peer.down());
-        fetches.failWaiting(peer.down());
-        paxosWrites.failWaiting(peer.down());
-        largePaxosWrites.failWaiting(peer.down());
-        paxosReads.failWaiting(peer.down());
+        stores.failWaiting(peer.downFailure());
+        largeStores.failWaiting(peer.downFailure());
+        fetches.failWaiting(peer.downFailure());
+        paxosWrites.failWaiting(peer.downFailure());
+        largePaxosWrites.failWaiting(peer.downFailure());
+        paxosReads.failWaiting(peer.downFailure());
     }
 
     /** Whether the last call succeeded. If it did not, pings detect when the peer is back. */

@@ -51,51 +51,51 @@ public final class PeerReplicas {
     }
 
     public Future<Void> store(String node, Record record, long deadlineNanos) {
-        return via(node, link -> link.store(record, deadlineNanos));
+        return withLink(node, link -> link.store(record, deadlineNanos));
     }
 
-    public Future<Record> fetch(String node, String key, Replicas.Held held, long deadlineNanos) {
-        return via(node, link -> link.fetch(key, held, deadlineNanos));
+    public Future<Record> fetch(String node, String key, Replicas.DigestedRecord held, long deadlineNanos) {
+        return withLink(node, link -> link.fetch(key, held, deadlineNanos));
     }
 
     /** See {@link PeerCalls#DIGESTS}. */
     public Future<long[]> digests(String node, long timeoutMillis) {
-        return via(node, link -> link.ask(PeerCalls.DIGESTS, null, timeoutMillis));
+        return withLink(node, link -> link.request(PeerCalls.DIGESTS, null, timeoutMillis));
     }
 
     /** See {@link PeerCalls#SHARED_DIGESTS}. */
     public Future<long[]> sharedDigests(String node, Buckets buckets, long timeoutMillis) {
-        return via(node, link -> link.ask(PeerCalls.SHARED_DIGESTS, buckets, timeoutMillis));
+        return withLink(node, link -> link.request(PeerCalls.SHARED_DIGESTS, buckets, timeoutMillis));
     }
 
     public Future<KeysResponse> keys(String node, KeysRequest request, long deadlineNanos) {
         // Only a backup's list is certain to run at level 7.
         PeerCall<KeysRequest, KeysResponse> call = request.known() == null ? PeerCalls.KEYS : PeerCalls.PACKED_KEYS;
-        return via(node, link -> link.ask(call, request, remaining(deadlineNanos)));
+        return withLink(node, link -> link.request(call, request, remainingMillis(deadlineNanos)));
     }
 
     public Future<JournalMessages.Reply> askJournal(String node, JournalMessages.Request request, long timeoutMillis) {
-        return via(node, link -> link.ask(WatchCalls.of(request), request, timeoutMillis));
+        return withLink(node, link -> link.request(WatchCalls.of(request), request, timeoutMillis));
     }
 
-    private long remaining(long deadlineNanos) {
+    private long remainingMillis(long deadlineNanos) {
         return Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - clock.nanoTime()));
     }
 
     public Future<WriteAnswer> forward(String node, WriteRequest request) {
-        return via(node, link -> link.forward(request));
+        return withLink(node, link -> link.forward(request));
     }
 
     public Future<Void> repair(String node, String key, long deadlineNanos) {
-        return via(node, link -> link.ask(PeerCalls.REPAIR, key, remaining(deadlineNanos)));
+        return withLink(node, link -> link.request(PeerCalls.REPAIR, key, remainingMillis(deadlineNanos)));
     }
 
     public Future<Vote> vote(String node, PaxosMessage message, long deadlineNanos) {
-        return via(node, link -> link.vote(message, deadlineNanos));
+        return withLink(node, link -> link.vote(message, deadlineNanos));
     }
 
     public Future<ReadAnswer> forwardRead(String node, String key, long deadlineNanos) {
-        return via(node, link -> link.ask(PeerCalls.READ, key, remaining(deadlineNanos)));
+        return withLink(node, link -> link.request(PeerCalls.READ, key, remainingMillis(deadlineNanos)));
     }
 
     public void probe(String node) {
@@ -125,7 +125,7 @@ public final class PeerReplicas {
         return peers.isSick(node) && peers.areMostHealthy();
     }
 
-    private <T> Future<T> via(String node, Function<PeerLink, Future<T>> call) {
+    private <T> Future<T> withLink(String node, Function<PeerLink, Future<T>> call) {
         PeerLink link = links.apply(node).orElse(null);
         if (link == null) {
             return Future.failedFuture(

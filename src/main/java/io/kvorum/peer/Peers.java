@@ -164,13 +164,13 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
     /** Like {@link #reachable}, but false until the node has responded to a call. Callable from any thread. */
     public boolean answers(String node) {
         return node.equals(settings.self())
-                || link(node).map(link -> link.peer().answers()).orElse(false);
+                || link(node).map(link -> link.peer().lastCallSucceeded()).orElse(false);
     }
 
     /** Whether every peer {@link #answers}. Callable from any thread. */
     public boolean allAnswer() {
         for (PeerLink link : links.values()) {
-            if (!link.peer().answers()) {
+            if (!link.peer().lastCallSucceeded()) {
                 return false;
             }
         }
@@ -189,7 +189,8 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
                         && links.containsKey(node)
                         && links.get(node).peer().mayBeUp(sinceNanos))
                 .toList();
-        if (quorum.isMetBy(this::answers) || !quorum.isMetBy(node -> answers(node) || doubtful.contains(node))) {
+        if (quorum.isReachedBy(this::answers)
+                || !quorum.isReachedBy(node -> answers(node) || doubtful.contains(node))) {
             return false;
         }
         doubtful.forEach(node -> links.get(node).recheck());
@@ -221,7 +222,7 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
      * whole timeout to fail.
      */
     public void probeOnlyByPings() {
-        links.values().forEach(link -> link.peer().leaveToPings());
+        links.values().forEach(link -> link.peer().restrictToPings());
     }
 
     /** Records that a node has restarted, or has been heard from for the first time. */
@@ -265,7 +266,7 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
     private PeerLink newLink(Member member) {
         Backoff backoff = new Backoff(FIRST_BACKOFF_MILLIS, MAX_BACKOFF_MILLIS, entropy);
         Peer peer = new Peer(member.id(), member.address(), new PeerHealth(backoff), clock, log);
-        return new PeerLink(peer, http, backlog, clock, soon, settings, this::learnt);
+        return new PeerLink(peer, http, backlog, clock, soon, settings, this::awaitTopology);
     }
 
     /** Pings every peer once. Completes when all pings have succeeded or failed; never fails. */
@@ -324,14 +325,14 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
             return Future.succeededFuture();
         }
         return learnFrom(address)
-                .recover(failure -> Future.failedFuture(PeerHttp.explained(
+                .recover(failure -> Future.failedFuture(PeerHttp.translateFailure(
                         "Node " + settings.self() + " cannot update its member list because the node at " + address,
                         failure)))
                 .mapEmpty();
     }
 
     private Future<Topology> learnFrom(String address) {
-        return http.ask(PeerCalls.TOPOLOGY, null, null, address, settings.peerTimeoutMillis())
+        return http.callAndDecode(PeerCalls.TOPOLOGY, null, null, address, settings.peerTimeoutMillis())
                 .compose(membership::learn);
     }
 
@@ -341,9 +342,9 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
      */
     @Override
     public Future<Void> tell(String address) {
-        return http.ask(PeerCalls.LEARN, membership.topology(), null, address, settings.peerTimeoutMillis())
+        return http.callAndDecode(PeerCalls.LEARN, membership.topology(), null, address, settings.peerTimeoutMillis())
                 .compose(membership::learn)
-                .recover(failure -> Future.failedFuture(PeerHttp.explained("The node at " + address, failure)))
+                .recover(failure -> Future.failedFuture(PeerHttp.translateFailure("The node at " + address, failure)))
                 .mapEmpty();
     }
 
@@ -358,15 +359,15 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
         TransferRequest withoutOffer =
                 request.scan().equals(TransferScan.OFFER) ? request.with(TransferScan.ALL) : request;
         return http.call(PeerCalls.TRANSFER, asked, source.id(), source.address(), settings.peerTimeoutMillis())
-                .compose(response -> PeerHttp.from(source.id(), response))
-                .recover(failure -> Future.failedFuture(http.explained(source.id(), source.address(), failure)))
-                .compose(response -> tellsOf(asOf, response)
+                .compose(response -> PeerHttp.requireFrom(source.id(), response))
+                .recover(failure -> Future.failedFuture(http.translateFailure(source.id(), source.address(), failure)))
+                .compose(response -> reportsTopology(asOf, response)
                         ? Future.succeededFuture(response)
                         : learnFrom(source.address())
                                 .transform(learnt -> Future.failedFuture(new KvorumException(
                                         FailureCode.NOT_READY,
                                         "Node " + source.id() + " has a different member list"))))
-                .map(response -> PeerHttp.answer(PeerCalls.TRANSFER, asked, response))
+                .map(response -> PeerHttp.decodeResponse(PeerCalls.TRANSFER, asked, response))
                 .recover(
                         failure -> ReplicaFailures.is(failure, FailureCode.FOREIGN_CLUSTER) && !asOf.isNode(source.id())
                                 ? transferFromOlderLevel(source, new TransferCodec.Asked(withoutOffer, cursor))
@@ -388,10 +389,10 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
     private Future<TransferPage> transferFromOlderLevel(Member source, TransferCodec.Asked asked) {
         return http.callWithoutCatchUp(
                         PeerCalls.TRANSFER, asked, source.id(), source.address(), settings.peerTimeoutMillis())
-                .compose(response -> PeerHttp.from(source.id(), response))
-                .recover(failure -> Future.failedFuture(http.explained(source.id(), source.address(), failure)))
-                .map(response ->
-                        PeerHttp.answer(PeerCalls.TRANSFER, asked, response).passedOver());
+                .compose(response -> PeerHttp.requireFrom(source.id(), response))
+                .recover(failure -> Future.failedFuture(http.translateFailure(source.id(), source.address(), failure)))
+                .map(response -> PeerHttp.decodeResponse(PeerCalls.TRANSFER, asked, response)
+                        .passedOver());
     }
 
     /**
@@ -401,9 +402,9 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
      */
     public <Q, A> Future<A> ask(Member node, PeerCall<Q, A> call, Q message) {
         return http.call(call, message, node.id(), node.address(), settings.peerTimeoutMillis())
-                .compose(reply -> PeerHttp.from(node.id(), reply))
-                .recover(failure -> Future.failedFuture(http.explained(node.id(), node.address(), failure)))
-                .map(reply -> PeerHttp.answer(call, message, reply));
+                .compose(reply -> PeerHttp.requireFrom(node.id(), reply))
+                .recover(failure -> Future.failedFuture(http.translateFailure(node.id(), node.address(), failure)))
+                .map(reply -> PeerHttp.decodeResponse(call, message, reply));
     }
 
     @Override
@@ -425,7 +426,7 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
     public Future<List<Boolean>> purge(String node, PurgeRequest request, long deadlineNanos) {
         long remaining = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - clock.nanoTime());
         return link(node)
-                .map(link -> link.ask(
+                .map(link -> link.request(
                         request.remove() ? PeerCalls.PURGE : PeerCalls.PURGEABLE, request, Math.max(1, remaining)))
                 .orElseGet(() -> Future.failedFuture(
                         new KvorumException(FailureCode.UNAVAILABLE, "Node " + node + " is no longer a member")));
@@ -435,8 +436,8 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
      * Completes when this node has learned the members and incarnations that a response announced. Fails if it could
      * not learn a newer member list, for example because its disk is full.
      */
-    public Future<Void> learnt(String address, Wire.Reply response) {
-        if (!isLearning() && tellsOf(membership.topology(), response)) {
+    public Future<Void> awaitTopology(String address, Wire.Reply response) {
+        if (!isLearning() && reportsTopology(membership.topology(), response)) {
             return exchange;
         }
         return learnInTurn(address, response, MAX_TURNS);
@@ -497,7 +498,7 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
         }
         String levels = response.header(InternalHeaders.LEVEL);
         incarnationMonitor.hearList(node, response.header(InternalHeaders.TOPOLOGY), levels);
-        if (levelMonitor.isNews(node, levels) && tellsOf(membership.topology(), response)) {
+        if (levelMonitor.isNews(node, levels) && reportsTopology(membership.topology(), response)) {
             levelMonitor.hear(node, levels);
         }
     }
@@ -514,18 +515,18 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
         if (node == null
                 || !(links.containsKey(node) || own.hasLeftByMove(node))
                 || !exchange.isComplete()
-                || tellsOf(own, response)) {
+                || reportsTopology(own, response)) {
             return;
         }
         Promise<Void> done = Promise.promise();
         // Set before the call, because the call's own response passes through this method too.
         exchange = done.future();
-        http.ask(PeerCalls.LEARN, own, node, address, settings.peerTimeoutMillis())
+        http.callAndDecode(PeerCalls.LEARN, own, node, address, settings.peerTimeoutMillis())
                 .compose(membership::learn)
                 .onComplete(ended -> done.complete());
     }
 
-    static boolean tellsOf(Topology known, Wire.Reply response) {
+    static boolean reportsTopology(Topology known, Wire.Reply response) {
         return known.digest().equals(response.header(InternalHeaders.TOPOLOGY))
                 && Long.toString(known.epoch()).equals(response.header(InternalHeaders.EPOCH));
     }

@@ -10,12 +10,12 @@ public final class PipelinePermits {
     static final int PER_LOOP = 64;
 
     /** The loop's permits, against which a peer's permits also count; null in the loop's own instance. */
-    private final PipelinePermits ofLoop;
+    private final PipelinePermits parent;
 
     private int free;
 
-    private PipelinePermits(PipelinePermits ofLoop, int free) {
-        this.ofLoop = ofLoop;
+    private PipelinePermits(PipelinePermits parent, int free) {
+        this.parent = parent;
         this.free = free;
     }
 
@@ -29,13 +29,13 @@ public final class PipelinePermits {
     }
 
     boolean has(int permits) {
-        return permits <= free && (ofLoop == null || ofLoop.has(permits));
+        return permits <= free && (parent == null || parent.has(permits));
     }
 
     void take(int permits) {
         free -= permits;
-        if (ofLoop != null) {
-            ofLoop.take(permits);
+        if (parent != null) {
+            parent.take(permits);
         }
     }
 

@@ -83,7 +83,8 @@ public final class SeedProbe {
                 .otherwise(failure -> ProbeResult.unanswered(
                         address,
                         stateAfter(failure),
-                        PeerHttp.explained("The node at " + address, failure).getMessage()));
+                        PeerHttp.translateFailure("The node at " + address, failure)
+                                .getMessage()));
     }
 
     private static State stateAfter(Throwable failure) {
@@ -97,9 +98,9 @@ public final class SeedProbe {
     }
 
     private ProbeResult probeResult(String address, Wire.Reply reply) {
-        if (PeerHttp.isTurnedAway(reply)) {
+        if (PeerHttp.isAccessDenied(reply)) {
             return ProbeResult.unanswered(
-                    address, State.UNKNOWN, "The node at " + address + " " + PeerHttp.denial(reply));
+                    address, State.UNKNOWN, "The node at " + address + " " + PeerHttp.denialReason(reply));
         }
         String node = reply.header(InternalHeaders.NODE);
         if (node == null || !PeerHttp.isFromNode(reply)) {
@@ -203,6 +204,6 @@ public final class SeedProbe {
                 .compose(reply -> reply.status() / 100 == 2
                         ? Future.<Void>succeededFuture()
                         : Future.failedFuture(PeerHttp.problem(reply)))
-                .recover(failure -> Future.failedFuture(PeerHttp.explained("The node at " + address, failure)));
+                .recover(failure -> Future.failedFuture(PeerHttp.translateFailure("The node at " + address, failure)));
     }
 }

@@ -78,10 +78,10 @@ public final class SigningWire implements Wire {
         if (problem == null || problem.code() == FailureCode.OUTCOME_UNKNOWN) {
             return "it sent an HTTP " + unverified.status() + " response with no valid signature" + advice;
         }
-        String said = "it sent a response with no valid signature, saying \""
+        String description = "it sent a response with no valid signature, saying \""
                 + problem.getMessage().replaceAll("[^ -~]", "?") + "\"";
         // The message of an authentication failure already includes its own advice.
-        return problem.code() == FailureCode.UNAUTHENTICATED ? said : said + advice;
+        return problem.code() == FailureCode.UNAUTHENTICATED ? description : description + advice;
     }
 
     private static byte[] bytes(Buffer body) {

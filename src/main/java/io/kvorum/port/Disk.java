@@ -100,7 +100,7 @@ public interface Disk {
     /** Receives the result of an {@link DiskFile#overwrite}. Exactly one method is called, on the loop that started it. */
     interface Overwriting {
         /** All bytes are on disk. */
-        void landed();
+        void completed();
 
         /** The overwrite was not possible, and may be partial. Repeating it with {@link DiskFile#write} repairs that. */
         void refused();

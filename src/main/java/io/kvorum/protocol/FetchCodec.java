@@ -33,7 +33,7 @@ import java.util.Map;
  * it, or one of
  * <pre>null                                     the replica does not know the key
  * {"same":true}                            the replica holds the same record as the sender
- * {"ok":false,"code":"…","detail":"…"}     the replica cannot tell yet, or omitted the record ({@link #PUT_OFF})</pre>
+ * {"ok":false,"code":"…","detail":"…"}     the replica cannot tell yet, or omitted the record ({@link #OMITTED})</pre>
  */
 public final class FetchCodec {
     /**
@@ -41,10 +41,10 @@ public final class FetchCodec {
      * that key again. Decoding always yields this very instance, so callers can compare by identity.
      */
     @SuppressWarnings("StaticAssignmentOfThrowable") // it is immutable and has no stack trace
-    public static final KvorumException PUT_OFF = new KvorumException(
+    public static final KvorumException OMITTED = new KvorumException(
             FailureCode.OVERLOADED, "The batch response has no room left for this record; try again");
 
-    private static final byte[] PUT_OFF_LINE = ResultLines.encode(PUT_OFF);
+    private static final byte[] OMITTED_LINE = ResultLines.encode(OMITTED);
     private static final byte[] NULL = "null\n".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] SAME = "{\"same\":true}\n".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] NEWLINE = {'\n'};
@@ -63,16 +63,16 @@ public final class FetchCodec {
      *
      * @param held this node's own record of the key, or null if it has none
      */
-    public record Asked(String key, Replicas.Held held) {
+    public record FetchItem(String key, Replicas.DigestedRecord held) {
         /** The approximate number of bytes that this key takes in a request body. */
         public int length() {
             return 2 * key.length() + (held == null ? 3 : 57);
         }
     }
 
-    public static Buffer encodeRequest(List<Asked> asked) {
-        FastJson body = new FastJson(80 * asked.size());
-        for (Asked one : asked) {
+    public static Buffer encodeRequest(List<FetchItem> items) {
+        FastJson body = new FastJson(80 * items.size());
+        for (FetchItem one : items) {
             byte[] key = one.key().getBytes(StandardCharsets.UTF_8);
             if (one.held() == null) {
                 body.put('"');
@@ -96,15 +96,15 @@ public final class FetchCodec {
      * @throws KvorumException INVALID_REQUEST, INVALID_KEY, or TOO_LARGE if there are too many keys
      */
     public static List<Wanted> decodeRequest(byte[] body, int maxKeys, RequestRules rules) {
-        List<Wanted> plain = plainOrNull(body, maxKeys, rules);
-        return plain != null ? plain : parsed(body, maxKeys, rules);
+        List<Wanted> plain = decodeFastOrNull(body, maxKeys, rules);
+        return plain != null ? plain : decodeWithParser(body, maxKeys, rules);
     }
 
     /**
      * The fast path, which needs no JSON parser: every line has a digest, and no key has an escape. Returns null for
      * any other body, valid or not.
      */
-    private static List<Wanted> plainOrNull(byte[] body, int maxKeys, RequestRules rules) {
+    private static List<Wanted> decodeFastOrNull(byte[] body, int maxKeys, RequestRules rules) {
         List<Wanted> wanted = new ArrayList<>();
         for (int line = 0; line < body.length; ) {
             int key = line + HELD.length;
@@ -128,7 +128,7 @@ public final class FetchCodec {
         return new String(body, from, to - from, StandardCharsets.ISO_8859_1);
     }
 
-    private static List<Wanted> parsed(byte[] body, int maxKeys, RequestRules rules) {
+    private static List<Wanted> decodeWithParser(byte[] body, int maxKeys, RequestRules rules) {
         List<Wanted> wanted = new ArrayList<>();
         try (JsonParser json = JsonShape.parser(WHAT, body)) {
             int lastLine = 0;
@@ -204,7 +204,7 @@ public final class FetchCodec {
      * @param found one entry per key
      * @param refusals the refused reads, by the index of their key
      */
-    public static List<byte[]> encodeAnswer(List<Found> found, Map<Integer, KvorumException> refusals) {
+    public static List<byte[]> encodeResponse(List<Found> found, Map<Integer, KvorumException> refusals) {
         List<byte[]> parts = new ArrayList<>(2 * found.size());
         for (int i = 0; i < found.size(); i++) {
             Found one = found.get(i);
@@ -216,7 +216,7 @@ public final class FetchCodec {
                 parts.add(one.record().line());
                 parts.add(NEWLINE);
             } else {
-                parts.add(one.putOff() ? PUT_OFF_LINE : NULL);
+                parts.add(one.omitted() ? OMITTED_LINE : NULL);
             }
         }
         return parts;
@@ -225,35 +225,35 @@ public final class FetchCodec {
     /**
      * Decodes a response body.
      *
-     * @param asked the keys of the request
+     * @param items the keys of the request
      * @return the record of each key, or null for a key that the replica does not know
      * @throws KvorumException OUTCOME_UNKNOWN unless there is exactly one line per key
      */
-    public static List<Future<Record>> decodeAnswer(Buffer body, List<Asked> asked) {
-        List<Future<Record>> results = new ArrayList<>(asked.size());
-        List<byte[]> lines = ResultLines.split(body, asked.size());
-        for (int i = 0; i < asked.size(); i++) {
-            results.add(result(lines.get(i), asked.get(i)));
+    public static List<Future<Record>> decodeResponse(Buffer body, List<FetchItem> items) {
+        List<Future<Record>> results = new ArrayList<>(items.size());
+        List<byte[]> lines = ResultLines.split(body, items.size());
+        for (int i = 0; i < items.size(); i++) {
+            results.add(decodeResult(lines.get(i), items.get(i)));
         }
         return results;
     }
 
-    private static Future<Record> result(byte[] line, Asked asked) {
-        if (asked.held() != null && ResultLines.is(line, SAME)) {
-            return Future.succeededFuture(asked.held().record());
+    private static Future<Record> decodeResult(byte[] line, FetchItem item) {
+        if (item.held() != null && ResultLines.matches(line, SAME)) {
+            return Future.succeededFuture(item.held().record());
         }
-        if (ResultLines.is(line, NULL)) {
+        if (ResultLines.matches(line, NULL)) {
             return Future.succeededFuture(null);
         }
-        if (ResultLines.is(line, PUT_OFF_LINE)) {
-            return Future.failedFuture(PUT_OFF);
+        if (ResultLines.matches(line, OMITTED_LINE)) {
+            return Future.failedFuture(OMITTED);
         }
         if (ResultLines.isFailure(line)) {
-            return Future.failedFuture(ResultLines.failure(line));
+            return Future.failedFuture(ResultLines.decodeFailure(line));
         }
         try {
             Record record = RecordCodec.decode(line);
-            if (!record.key().equals(asked.key())) {
+            if (!record.key().equals(item.key())) {
                 return Future.failedFuture(new KvorumException(
                         FailureCode.OUTCOME_UNKNOWN, "A replica returned a record for the wrong key"));
             }

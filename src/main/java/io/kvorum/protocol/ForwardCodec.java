@@ -71,14 +71,14 @@ public final class ForwardCodec {
     }
 
     private static Map<String, Kind> members() {
-        Map<String, Kind> members = new HashMap<>(RequestFields.members(ForwardCodec::isForwarded));
+        Map<String, Kind> members = new HashMap<>(RequestFields.jsonFields(ForwardCodec::isForwarded));
         members.put(DELETE, Kind.FLAG);
         members.put(ATTRIBUTES, Kind.TEXT);
         return members;
     }
 
     public static byte[] encodeRequest(WriteRequest request) {
-        FastJson json = new FastJson(ENVELOPE + ValueJson.room(request.value()));
+        FastJson json = new FastJson(ENVELOPE + ValueJson.estimateSize(request.value()));
         json.put('{');
         json.putMember("key", request.key());
         if (request.isDelete()) {
@@ -90,10 +90,11 @@ public final class ForwardCodec {
             json.putMember(ATTRIBUTES, request.attributes());
         }
         for (RequestField<?> option : OPTIONS) {
-            Object said = option.saidBy(request);
+            Object optionValue = option.encodedValueIn(request);
             // Only a receipt depends on returnBody, and builds without receipts refuse the field.
-            if (said != null && (option.isIn(Place.FORWARD) || request.options().says(RequestFields.ID))) {
-                json.putMember(option.name(), said);
+            if (optionValue != null
+                    && (option.isIn(Place.FORWARD) || request.options().contains(RequestFields.ID))) {
+                json.putMember(option.name(), optionValue);
             }
         }
         json.put('}');
@@ -110,19 +111,19 @@ public final class ForwardCodec {
         JsonFields fields = REQUEST.read(body);
         String key = rules.key(fields.text("key"));
         boolean delete = fields.flag(DELETE);
-        Operation operation = delete ? Operation.DELETE : saysValue(fields) ? Operation.PUT : Operation.PATCH;
-        RequestOptions options = RequestOptions.read(operation, key, OPTIONS, field -> fields.get(field.name()));
+        Operation operation = delete ? Operation.DELETE : hasValue(fields) ? Operation.PUT : Operation.PATCH;
+        RequestOptions options = RequestOptions.parse(operation, key, OPTIONS, field -> fields.get(field.name()));
         if (operation == Operation.PATCH) {
             return WriteRequest.patch(key, options, deadlineNanos).asForwarded();
         }
-        Value value = delete ? nothing(fields) : rules.value(fields);
+        Value value = delete ? requireNoValue(fields) : rules.value(fields);
         Attributes attributes = attributes(fields, value);
         return WriteRequest.of(operation, key, value, options, deadlineNanos)
                 .withAttributes(attributes)
                 .asForwarded();
     }
 
-    private static boolean saysValue(JsonFields fields) {
+    private static boolean hasValue(JsonFields fields) {
         return fields.has("value") || fields.has("valueBase64") || fields.has("contentType");
     }
 
@@ -139,15 +140,15 @@ public final class ForwardCodec {
         }
     }
 
-    private static Value nothing(JsonFields fields) {
-        if (saysValue(fields)) {
+    private static Value requireNoValue(JsonFields fields) {
+        if (hasValue(fields)) {
             throw new KvorumException(FailureCode.INVALID_REQUEST, "The forwarded write is a delete, but has a value");
         }
         return null;
     }
 
     /** Encodes the response body, without a trailing newline. */
-    public static byte[] encodeAnswer(WriteAnswer answer) {
+    public static byte[] encodeResponse(WriteAnswer answer) {
         QuorumResult quorumResult = answer.quorumResult();
         byte[] head = JsonBytes.object(json -> {
             json.writeStringField("timestamp", answer.timestamp().toString());
@@ -169,12 +170,12 @@ public final class ForwardCodec {
     }
 
     /**
-     * Decodes the output of {@link #encodeAnswer}.
+     * Decodes the output of {@link #encodeResponse}.
      *
      * @param key the key that was written
      * @throws MalformedRecordException if the body is not such a response, or is for another key
      */
-    public static WriteAnswer decodeAnswer(String key, byte[] body) throws MalformedRecordException {
+    public static WriteAnswer decodeResponse(String key, byte[] body) throws MalformedRecordException {
         int end = 0;
         while (end < body.length && body[end] != '\n') {
             end++;
@@ -198,13 +199,13 @@ public final class ForwardCodec {
         return rules.key(READ.read(body).text("key"));
     }
 
-    static byte[] encodeReadAnswer(ReadAnswer answer) {
+    static byte[] encodeReadResponse(ReadAnswer answer) {
         Versioned state = answer.versioned();
-        return encodeAnswer(new WriteAnswer(answer.key(), state, state.maxTimestamp(), answer.quorumResult()));
+        return encodeResponse(new WriteAnswer(answer.key(), state, state.maxTimestamp(), answer.quorumResult()));
     }
 
-    static ReadAnswer decodeReadAnswer(String key, byte[] body) throws MalformedRecordException {
-        WriteAnswer answer = decodeAnswer(key, body);
+    static ReadAnswer decodeReadResponse(String key, byte[] body) throws MalformedRecordException {
+        WriteAnswer answer = decodeResponse(key, body);
         return new ReadAnswer(key, answer.versioned(), answer.quorumResult());
     }
 

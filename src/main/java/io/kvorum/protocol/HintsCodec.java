@@ -19,7 +19,7 @@ import java.util.TreeMap;
  */
 final class HintsCodec {
     /** The maximum size of a request: enough for the longest key, with every byte escaped. */
-    static final int MAX_BYTES = 6 * RequestRules.LONGEST_KEY + 64;
+    static final int MAX_BYTES = 6 * RequestRules.MAX_KEY_BYTES + 64;
 
     private static final JsonShape REQUEST =
             new JsonShape("The body", "{\"key\": \"…\"}", Map.of("key", JsonShape.Kind.TEXT));

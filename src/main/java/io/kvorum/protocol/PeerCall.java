@@ -12,15 +12,16 @@ import java.util.function.ToIntFunction;
  * {@link PeerCalls}.
  *
  * @param request encodes the request body, or returns null if there is none
- * @param answer decodes the response body
- * @param answerer how the receiving node serves the call
+ * @param response decodes the response body
+ * @param handler how the receiving node serves the call
  * @param <Q> the request, as the sender passes it in
  * @param <A> the response, as the sender gets it back
  */
-public record PeerCall<Q, A>(Route route, Function<Q, Buffer> request, AnswerReader<Q, A> answer, Answerer answerer) {
+public record PeerCall<Q, A>(
+        Route route, Function<Q, Buffer> request, ResponseReader<Q, A> response, PeerCallHandler handler) {
     /** Whether the call is about several keys. Its response then covers each of them, in request order. */
     public boolean isAboutKeys() {
-        return answerer.message() != null && AboutKeys.class.isAssignableFrom(answerer.message());
+        return handler.message() != null && AboutKeys.class.isAssignableFrom(handler.message());
     }
 
     /**
@@ -28,11 +29,15 @@ public record PeerCall<Q, A>(Route route, Function<Q, Buffer> request, AnswerRea
      *
      * @param type the content type of the request body, or null if there is no body
      * @param maxBytes the maximum size of the request body
-     * @param mustName whether the sender must name its cluster. Routes with which operators inspect a node do not
+     * @param requiresClusterName whether the sender must name its cluster. Routes with which operators inspect a node do not
      *     require that
      */
     public record Route(
-            String method, String path, String type, ToIntFunction<KvorumConfig> maxBytes, boolean mustName) {
+            String method,
+            String path,
+            String type,
+            ToIntFunction<KvorumConfig> maxBytes,
+            boolean requiresClusterName) {
         /** The content type of one JSON object. */
         public static final String JSON = "application/json";
         /** The content type of newline-delimited JSON, with one line per item. */
@@ -47,14 +52,14 @@ public record PeerCall<Q, A>(Route route, Function<Q, Buffer> request, AnswerRea
         }
 
         /** This route as a read-only one that operators may call too, without naming the cluster. */
-        Route forLooks() {
+        Route forInspection() {
             return new Route(method, path, type, maxBytes, false);
         }
     }
 
     /** A decoder for the response to a call. */
     @FunctionalInterface
-    public interface AnswerReader<Q, A> {
+    public interface ResponseReader<Q, A> {
         /**
          * Decodes a response body.
          *

@@ -29,9 +29,9 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.paxos.PaxosMessage;
 import io.kvorum.paxos.Vote;
-import io.kvorum.protocol.Answerer.ByHand;
-import io.kvorum.protocol.Answerer.ByPart;
 import io.kvorum.protocol.PeerCall.Route;
+import io.kvorum.protocol.PeerCallHandler.Custom;
+import io.kvorum.protocol.PeerCallHandler.ViaBus;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.KeysResponse;
 import io.kvorum.replication.digest.BucketDigests;
@@ -74,23 +74,23 @@ public final class PeerCalls {
     public static final PeerCall<List<Record>, List<Future<Void>>> REPLICATE = new PeerCall<>(
             Route.post("/internal/replicate", Route.LINES, PeerCalls::batchOrRecord),
             ReplicateCodec::encodeRequest,
-            (records, body) -> ReplicateCodec.decodeAnswer(body, records.size()),
-            new ByHand(Merge.class));
+            (records, body) -> ReplicateCodec.decodeResponse(body, records.size()),
+            new Custom(Merge.class));
 
     /** Reads a replica's records of some keys. */
-    public static final PeerCall<List<FetchCodec.Asked>, List<Future<Record>>> FETCH = new PeerCall<>(
+    public static final PeerCall<List<FetchCodec.FetchItem>, List<Future<Record>>> FETCH = new PeerCall<>(
             Route.post("/internal/fetch", Route.LINES, config -> config.limits().batchBytes())
-                    .forLooks(),
+                    .forInspection(),
             FetchCodec::encodeRequest,
-            (asked, body) -> FetchCodec.decodeAnswer(body, asked),
-            new ByHand(Fetch.class));
+            (asked, body) -> FetchCodec.decodeResponse(body, asked),
+            new Custom(Fetch.class));
 
     /** Gets the peer's digest of each section of the ring, for anti-entropy. */
     public static final PeerCall<Void, long[]> DIGESTS = new PeerCall<>(
             Route.get("/internal/digests"),
             nothing -> null,
             (nothing, body) -> DigestsCodec.decode(body.getBytes()),
-            ByPart.of(
+            ViaBus.of(
                     GetDigests.class,
                     (nothing, rules, deadline) -> new GetDigests(),
                     DigestsCodec.TYPE,
@@ -101,7 +101,7 @@ public final class PeerCalls {
             Route.post("/internal/digests", Route.JSON, config -> BucketDigestsCodec.MAX_BYTES),
             DigestsCodec::encodeRequest,
             (buckets, body) -> DigestsCodec.decode(body.getBytes(), buckets.count()),
-            ByPart.of(
+            ViaBus.of(
                     GetSharedDigests.class,
                     (body, rules, deadline) -> new GetSharedDigests(DigestsCodec.decodeRequest(body)),
                     DigestsCodec.TYPE,
@@ -112,7 +112,7 @@ public final class PeerCalls {
             Route.post("/internal/bucket-digests", Route.JSON, config -> BucketDigestsCodec.MAX_BYTES),
             BucketDigestsCodec::encodeRequest,
             (request, body) -> BucketDigestsCodec.decodeAnswer(body),
-            ByPart.of(
+            ViaBus.of(
                     GetBucketDigests.class,
                     (body, rules, deadline) -> new GetBucketDigests(BucketDigestsCodec.decodeRequest(body)),
                     DigestsCodec.TYPE,
@@ -123,7 +123,7 @@ public final class PeerCalls {
             Route.post("/internal/transfer-digests", Route.JSON, config -> BucketDigestsCodec.MAX_BYTES),
             BucketDigestsCodec::encodeRequest,
             (request, body) -> BucketDigestsCodec.decodeAnswer(body),
-            ByPart.of(
+            ViaBus.of(
                     ScanBuckets.class,
                     (body, rules, deadline) -> new ScanBuckets(BucketDigestsCodec.decodeRequest(body)),
                     DigestsCodec.TYPE,
@@ -132,7 +132,7 @@ public final class PeerCalls {
     /** Asks the peer which of some tombstones it agrees to purge. */
     public static final PeerCall<PurgeRequest, List<Boolean>> PURGEABLE = purge(
             Route.post("/internal/purgeable", Route.LINES, config -> PurgeCodec.MAX_BYTES)
-                    .forLooks(),
+                    .forInspection(),
             false);
 
     /** Purges tombstones, after the sender has asked all members with {@link #PURGEABLE}. */
@@ -144,7 +144,7 @@ public final class PeerCalls {
             Route.post("/internal/purge-reserved", Route.LINES, config -> PurgeCodec.MAX_BYTES),
             ReservedPurgeCodec::encodeRequest,
             (request, body) -> PurgeCodec.decodeAnswer(body, request.keys().size()),
-            ByPart.of(
+            ViaBus.of(
                     PurgeReserved.class,
                     (body, rules, deadline) -> new PurgeReserved(ReservedPurgeCodec.decodeRequest(body, rules)),
                     Route.LINES,
@@ -155,7 +155,7 @@ public final class PeerCalls {
             Route.get("/internal/horizon"),
             nothing -> null,
             (nothing, body) -> PurgeStatusCodec.decode(body),
-            ByPart.of(
+            ViaBus.of(
                     GetPurgeStatus.class,
                     (nothing, rules, deadline) -> new GetPurgeStatus(),
                     Route.JSON,
@@ -169,7 +169,7 @@ public final class PeerCalls {
             Route.post("/internal/received", Route.JSON, config -> VoteCodec.MAX_HEAD),
             key -> Buffer.buffer(ForwardCodec.encodeRead(key)),
             (key, body) -> body == null || body.length() == 0 ? null : RecordCodec.decode(body.getBytes()),
-            ByPart.of(
+            ViaBus.of(
                     GetReceived.class,
                     (body, rules, deadline) -> new GetReceived(ForwardCodec.decodeRead(body, rules)),
                     Route.JSON,
@@ -178,10 +178,10 @@ public final class PeerCalls {
     /** Lists the peer's keys that hold a value, in order. */
     public static final PeerCall<KeysRequest, KeysResponse> KEYS = new PeerCall<>(
             Route.post("/internal/keys", Route.JSON, config -> KeysCodec.MAX_BYTES)
-                    .forLooks(),
+                    .forInspection(),
             request -> Buffer.buffer(KeysCodec.encodeRequest(request)),
             (request, body) -> KeysCodec.decodeAnswer(body.getBytes()),
-            ByPart.of(
+            ViaBus.of(
                     ListHeld.class,
                     (body, rules, deadline) -> new ListHeld(KeysCodec.decodeRequest(body), deadline),
                     Route.JSON,
@@ -190,10 +190,10 @@ public final class PeerCalls {
     /** Like {@link #KEYS}, with a response that is cheaper to write and read. Needs level 7. */
     public static final PeerCall<KeysRequest, KeysResponse> PACKED_KEYS = new PeerCall<>(
             Route.post("/internal/packed-keys", Route.JSON, config -> KeysCodec.MAX_BYTES)
-                    .forLooks(),
+                    .forInspection(),
             request -> Buffer.buffer(KeysCodec.encodeRequest(request)),
             (request, body) -> PackedKeysCodec.decode(body.getBytes()),
-            ByPart.of(
+            ViaBus.of(
                     ListHeld.class,
                     (body, rules, deadline) -> new ListHeld(KeysCodec.decodeRequest(body), deadline),
                     PackedKeysCodec.TYPE,
@@ -206,20 +206,20 @@ public final class PeerCalls {
     public static final PeerCall<WriteRequest, WriteAnswer> COORDINATE = new PeerCall<>(
             Route.post("/internal/coordinate", Route.JSON, PeerCalls::batchOrRecord),
             request -> Buffer.buffer(ForwardCodec.encodeRequest(request)),
-            (request, body) -> ForwardCodec.decodeAnswer(request.key(), body.getBytes()),
-            ByPart.of(Write.class, PeerCalls::write, Route.LINES, ForwardCodec::encodeAnswer)
+            (request, body) -> ForwardCodec.decodeResponse(request.key(), body.getBytes()),
+            ViaBus.of(Write.class, PeerCalls::write, Route.LINES, ForwardCodec::encodeResponse)
                     .once());
 
     /** Forwards a linearizable read, for the peer to queue with the key's writes. */
     public static final PeerCall<String, ReadAnswer> READ = new PeerCall<>(
             Route.post("/internal/read", Route.JSON, config -> VoteCodec.MAX_HEAD),
             key -> Buffer.buffer(ForwardCodec.encodeRead(key)),
-            (key, body) -> ForwardCodec.decodeReadAnswer(key, body.getBytes()),
-            ByPart.of(
+            (key, body) -> ForwardCodec.decodeReadResponse(key, body.getBytes()),
+            ViaBus.of(
                     ForwardedRead.class,
                     (body, rules, deadline) -> new ForwardedRead(ForwardCodec.decodeRead(body, rules), deadline),
                     Route.LINES,
-                    ForwardCodec::encodeReadAnswer));
+                    ForwardCodec::encodeReadResponse));
 
     /**
      * Delegates a blocking read repair to the peer, because the sender has left the cluster and the replicas refuse its
@@ -229,7 +229,7 @@ public final class PeerCalls {
             Route.post("/internal/repair", Route.JSON, config -> VoteCodec.MAX_HEAD),
             key -> Buffer.buffer(ForwardCodec.encodeRead(key)),
             (key, body) -> null,
-            ByPart.of(
+            ViaBus.of(
                     RepairKey.class,
                     (body, rules, deadline) -> new RepairKey(ForwardCodec.decodeRead(body, rules)),
                     Route.JSON,
@@ -240,7 +240,7 @@ public final class PeerCalls {
             Route.post("/internal/borrow-turn", Route.JSON, config -> VoteCodec.MAX_HEAD),
             key -> Buffer.buffer(ForwardCodec.encodeRead(key)),
             (key, body) -> null,
-            ByPart.of(
+            ViaBus.of(
                     BorrowTurn.class,
                     (body, rules, deadline) -> new BorrowTurn(ForwardCodec.decodeRead(body, rules), deadline),
                     Route.JSON,
@@ -251,7 +251,7 @@ public final class PeerCalls {
             Route.post("/internal/uses-turn", Route.JSON, config -> VoteCodec.MAX_HEAD),
             key -> Buffer.buffer(ForwardCodec.encodeRead(key)),
             (key, body) -> body != null && body.toString().strip().equals("true"),
-            ByPart.of(
+            ViaBus.of(
                     UsesTurn.class,
                     (body, rules, deadline) -> new UsesTurn(ForwardCodec.decodeRead(body, rules)),
                     Route.JSON,
@@ -265,7 +265,7 @@ public final class PeerCalls {
                     config -> Math.max(batchOrRecord(config), config.limits().valueJsonBytes() + VoteCodec.MAX_HEAD)),
             VoteCodec::encodeRequest,
             (messages, body) -> VoteCodec.decodeAnswer(body, messages),
-            ByPart.of(
+            ViaBus.of(
                     CastVotes.class,
                     (body, rules, deadline) -> new CastVotes(VoteCodec.decodeRequest(body, rules)),
                     Route.LINES,
@@ -276,21 +276,21 @@ public final class PeerCalls {
             Route.post("/internal/transfer", Route.JSON, config -> MAX_TRANSFER),
             asked -> Buffer.buffer(TransferCodec.encodeRequest(asked.request(), asked.cursor())),
             (asked, body) -> page(body),
-            new ByHand(NextSlice.class));
+            new Custom(NextSlice.class));
 
     /** Gets the peer's member list. */
     public static final PeerCall<Void, Topology> TOPOLOGY = new PeerCall<>(
             Route.get("/internal/topology"),
             nothing -> null,
             (nothing, body) -> Topology.fromJson(body.getBytes()),
-            new ByHand(null));
+            new Custom(null));
 
     /** Gossips a member list. The peer merges it, and responds with the list that is then in force. */
     public static final PeerCall<Topology, Topology> LEARN = new PeerCall<>(
             Route.post("/internal/topology", Route.JSON, config -> MAX_TOPOLOGY),
             topology -> Buffer.buffer(topology.toJson()),
             (topology, body) -> Topology.fromJson(body.getBytes()),
-            ByPart.of(Learn.class, PeerCalls::learn, Route.JSON, Topology::toJson)
+            ViaBus.of(Learn.class, PeerCalls::learn, Route.JSON, Topology::toJson)
                     .beforeCatchingUp());
 
     /**
@@ -298,23 +298,23 @@ public final class PeerCalls {
      * each other.
      */
     public static final PeerCall<Void, OptionalLong> PING = new PeerCall<>(
-            Route.get("/internal/ping"), nothing -> null, (nothing, body) -> PingCodec.decode(body), new ByHand(null));
+            Route.get("/internal/ping"), nothing -> null, (nothing, body) -> PingCodec.decode(body), new Custom(null));
 
     /** Gets the peer's status. The peer responds even if it cannot adopt a newer member list. */
     public static final PeerCall<Void, NodeStatus> STATUS = new PeerCall<>(
             Route.get("/internal/status"),
             nothing -> null,
             (nothing, body) -> StatusCodec.decode(body),
-            ByPart.of(GetStatus.class, (nothing, rules, deadline) -> new GetStatus(), Route.JSON, StatusCodec::encode)
+            ViaBus.of(GetStatus.class, (nothing, rules, deadline) -> new GetStatus(), Route.JSON, StatusCodec::encode)
                     .beforeCatchingUp());
 
     /** Asks which hints the peer keeps for a key. Older builds lack the route. */
     public static final PeerCall<String, Map<String, HybridTimestamp>> HINTS = new PeerCall<>(
             Route.post("/internal/hints", Route.JSON, config -> HintsCodec.MAX_BYTES)
-                    .forLooks(),
+                    .forInspection(),
             HintsCodec::encodeRequest,
             (key, body) -> HintsCodec.decodeAnswer(body),
-            ByPart.of(
+            ViaBus.of(
                             GetHints.class,
                             (body, rules, deadline) -> new GetHints(HintsCodec.decodeRequest(body, rules)),
                             Route.JSON,
@@ -391,7 +391,7 @@ public final class PeerCalls {
                 PurgeCodec::encodeRequest,
                 (request, body) ->
                         PurgeCodec.decodeAnswer(body, request.tombstones().size()),
-                ByPart.of(
+                ViaBus.of(
                         Purge.class,
                         (body, rules, deadline) -> new Purge(PurgeCodec.decodeRequest(body, remove, rules)),
                         Route.LINES,

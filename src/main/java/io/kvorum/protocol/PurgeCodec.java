@@ -114,8 +114,8 @@ public final class PurgeCodec {
         }
         List<Boolean> answers = new ArrayList<>(expected);
         for (byte[] line : ResultLines.split(body, expected)) {
-            boolean yes = ResultLines.is(line, TRUE);
-            if (!yes && !ResultLines.is(line, FALSE)) {
+            boolean yes = ResultLines.matches(line, TRUE);
+            if (!yes && !ResultLines.matches(line, FALSE)) {
                 throw new KvorumException(
                         FailureCode.OUTCOME_UNKNOWN,
                         "The peer sent a malformed purge response: expected true or false");

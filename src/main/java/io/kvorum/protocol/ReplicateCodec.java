@@ -85,7 +85,7 @@ public final class ReplicateCodec {
      * others. The results keep the order of the lines.
      */
     public static final class Batch {
-        private final List<Record> good = new ArrayList<>();
+        private final List<Record> validRecords = new ArrayList<>();
         /** For each line, why it is invalid, if it is. */
         private final List<Optional<KvorumException>> failures = new ArrayList<>();
 
@@ -95,7 +95,7 @@ public final class ReplicateCodec {
             try {
                 Record record = RecordCodec.decode(line);
                 rules.key(record.key());
-                good.add(record);
+                validRecords.add(record);
                 failures.add(Optional.empty());
             } catch (MalformedRecordException e) {
                 failures.add(Optional.of(new KvorumException(
@@ -111,8 +111,8 @@ public final class ReplicateCodec {
         }
 
         /** The records of the valid lines. */
-        public List<Record> good() {
-            return good;
+        public List<Record> validRecords() {
+            return validRecords;
         }
 
         /** Returns each line's failure, if any, given the outcome of storing each valid record. */
@@ -131,7 +131,7 @@ public final class ReplicateCodec {
      *
      * @param results each record's failure, if any
      */
-    public static byte[] encodeAnswer(List<Optional<KvorumException>> results) {
+    public static byte[] encodeResponse(List<Optional<KvorumException>> results) {
         List<byte[]> lines = new ArrayList<>(results.size());
         int length = 0;
         for (Optional<KvorumException> failure : results) {
@@ -160,13 +160,13 @@ public final class ReplicateCodec {
      * @return the result for each record. If a line is unreadable, the outcome for its record is unknown
      * @throws KvorumException OUTCOME_UNKNOWN unless there is exactly one line per record
      */
-    public static List<Future<Void>> decodeAnswer(Buffer body, int records) {
+    public static List<Future<Void>> decodeResponse(Buffer body, int records) {
         List<Future<Void>> results = new ArrayList<>(records);
         for (byte[] line : ResultLines.split(body, records)) {
             results.add(
-                    ResultLines.is(line, OK)
+                    ResultLines.matches(line, OK)
                             ? Future.succeededFuture()
-                            : Future.failedFuture(ResultLines.failure(line)));
+                            : Future.failedFuture(ResultLines.decodeFailure(line)));
         }
         return results;
     }

@@ -50,7 +50,7 @@ final class ResultLines {
     }
 
     /** Whether a received line, which has no newline, equals a written line, which has one. */
-    static boolean is(byte[] line, byte[] written) {
+    static boolean matches(byte[] line, byte[] written) {
         return Arrays.equals(line, 0, line.length, written, 0, written.length - 1);
     }
 
@@ -74,7 +74,7 @@ final class ResultLines {
      * Decodes a failure line. A malformed line or an unknown code yields OUTCOME_UNKNOWN, because only an intact
      * failure may claim that nothing was applied.
      */
-    static KvorumException failure(byte[] line) {
+    static KvorumException decodeFailure(byte[] line) {
         try {
             JsonFields result = RESULT.read(line);
             if (isFailure(line)) {

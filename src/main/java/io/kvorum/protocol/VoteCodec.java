@@ -51,7 +51,7 @@ public final class VoteCodec {
     /** Bytes of a character that JSON escapes. */
     private static final int ESCAPED = 6;
 
-    static final int MAX_HEAD = HEAD_WITHOUT_KEY + ESCAPED * RequestRules.LONGEST_KEY;
+    static final int MAX_HEAD = HEAD_WITHOUT_KEY + ESCAPED * RequestRules.MAX_KEY_BYTES;
 
     private static final byte[] NULL = "null\n".getBytes(StandardCharsets.US_ASCII);
     private static final String AFTER_VALUE = "afterValue";
@@ -202,7 +202,7 @@ public final class VoteCodec {
 
     private static Vote vote(byte[] first, byte[] second, PaxosMessage message) {
         if (ResultLines.isFailure(first)) {
-            return Vote.Failed.of(ResultLines.failure(first));
+            return Vote.Failed.of(ResultLines.decodeFailure(first));
         }
         try {
             JsonFields head = VOTE.read(first);
@@ -223,7 +223,7 @@ public final class VoteCodec {
     }
 
     private static Record record(byte[] line) throws MalformedRecordException {
-        return ResultLines.is(line, NULL) ? null : RecordCodec.decode(line);
+        return ResultLines.matches(line, NULL) ? null : RecordCodec.decode(line);
     }
 
     private static void addBase(ByteArrayOutputStream body, Base base) {

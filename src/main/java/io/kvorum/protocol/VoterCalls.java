@@ -6,8 +6,8 @@ import io.kvorum.bus.CoordinatorMessages.HearVoter;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.protocol.Answerer.ByPart;
 import io.kvorum.protocol.PeerCall.Route;
+import io.kvorum.protocol.PeerCallHandler.ViaBus;
 import io.kvorum.replication.paxos.voters.VoterCodec;
 import io.kvorum.replication.paxos.voters.VoterMessages.ElectionReply;
 import io.kvorum.replication.paxos.voters.VoterMessages.ElectionRequest;
@@ -33,7 +33,7 @@ public final class VoterCalls {
             route("/internal/voters"),
             report -> Buffer.buffer(VoterCodec.encode(report)),
             (report, body) -> answer(body, VoterCodec::report),
-            ByPart.<Report, HearVoter>of(
+            ViaBus.<Report, HearVoter>of(
                             HearVoter.class,
                             (body, rules, deadline) -> new HearVoter(request(body, VoterCodec::report)),
                             Route.JSON,
@@ -45,7 +45,7 @@ public final class VoterCalls {
             route("/internal/elect"),
             request -> Buffer.buffer(VoterCodec.encode(request)),
             (request, body) -> answer(body, VoterCodec::reply),
-            ByPart.<ElectionReply, Elect>of(
+            ViaBus.<ElectionReply, Elect>of(
                             Elect.class,
                             (body, rules, deadline) -> new Elect(request(body, VoterCodec::request)),
                             Route.JSON,
@@ -57,7 +57,7 @@ public final class VoterCalls {
             route("/internal/reserved"),
             pull -> Buffer.buffer(VoterCodec.encode(pull)),
             (pull, body) -> answer(body, TransferCodec::decodePage),
-            ByPart.of(
+            ViaBus.of(
                             GiveReserved.class,
                             (body, rules, deadline) -> new GiveReserved(request(body, VoterCodec::pull)),
                             Route.LINES,

@@ -3,8 +3,8 @@ package io.kvorum.protocol;
 import io.kvorum.bus.CoordinatorMessages.AskJournal;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.protocol.Answerer.ByPart;
 import io.kvorum.protocol.PeerCall.Route;
+import io.kvorum.protocol.PeerCallHandler.ViaBus;
 import io.kvorum.replication.watch.JournalMessages.Answer;
 import io.kvorum.replication.watch.JournalMessages.Poll;
 import io.kvorum.replication.watch.JournalMessages.Reply;
@@ -58,7 +58,7 @@ public final class WatchCalls {
                 Route.post(path, Route.JSON, config -> MAX_BYTES),
                 asked -> PlainJson.encode(JournalCodec.json(asked)),
                 (asked, body) -> decodeReply(body, answer),
-                ByPart.of(
+                ViaBus.of(
                         AskJournal.class,
                         (body, rules, deadline) -> new AskJournal(decodeRequest(body, request), deadline),
                         Route.JSON,

@@ -44,21 +44,21 @@ public record Quorum(List<String> replicas, int required, Quorum next) {
     }
 
     /** Whether the nodes that match the predicate form a quorum, in both layouts if there are two. */
-    public boolean isMetBy(Predicate<String> counts) {
+    public boolean isReachedBy(Predicate<String> counts) {
         int found = 0;
         for (int i = 0; i < replicas.size(); i++) {
             found += counts.test(replicas.get(i)) ? 1 : 0;
         }
-        return found >= required && (next == null || next.isMetBy(counts));
+        return found >= required && (next == null || next.isReachedBy(counts));
     }
 
     /** Describes, for an error message, in which layout of a joint quorum too few nodes responded, and how many did. */
-    public String shortfall(List<String> answered) {
-        boolean inNext = next != null && new Quorum(replicas, required).isMetBy(answered::contains);
-        Quorum unmet = inNext ? next : this;
-        long got = unmet.replicas.stream().filter(answered::contains).count();
-        return "needed " + unmet.required + " of the key's replicas in the " + (inNext ? "new" : "current")
-                + " layout (" + String.join(", ", unmet.replicas) + "), got " + got;
+    public String shortfall(List<String> responders) {
+        boolean inNext = next != null && new Quorum(replicas, required).isReachedBy(responders::contains);
+        Quorum lacking = inNext ? next : this;
+        long responses = lacking.replicas.stream().filter(responders::contains).count();
+        return "needed " + lacking.required + " of the key's replicas in the " + (inNext ? "new" : "current")
+                + " layout (" + String.join(", ", lacking.replicas) + "), got " + responses;
     }
 
     /** The form used in error messages: {@code 2 of the key's replicas (a, b, c)}. */

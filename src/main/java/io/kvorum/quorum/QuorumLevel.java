@@ -58,7 +58,7 @@ public final class QuorumLevel {
      * @throws KvorumException INVALID_QUORUM if that number is outside 1..n
      */
     public int resolve(int n) {
-        int resolved = asked(n);
+        int resolved = requested(n);
         if (resolved < 1 || resolved > n) {
             throw new KvorumException(
                     FailureCode.INVALID_QUORUM,
@@ -72,11 +72,11 @@ public final class QuorumLevel {
      * Like {@link #resolve}, but caps the number at {@code n}, so that a move that lowers N does not fail requests made
      * for more replicas.
      */
-    public int cutTo(int n) {
-        return Math.min(n, asked(n));
+    public int cappedAt(int n) {
+        return Math.min(n, requested(n));
     }
 
-    private int asked(int n) {
+    private int requested(int n) {
         return equals(QUORUM) ? n / 2 + 1 : equals(ALL) ? n : number;
     }
 

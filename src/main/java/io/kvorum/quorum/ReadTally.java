@@ -27,7 +27,7 @@ public final class ReadTally {
     private final Record[] held;
 
     /** The number of distinct replicas that have responded. */
-    private int answers;
+    private int responseCount;
 
     /** The merge of all responses so far. Each new response resets it to null, and it is recomputed on demand. */
     private Versioned merged;
@@ -52,15 +52,15 @@ public final class ReadTally {
     }
 
     /** Counts a replica's response. The record is null if the replica does not know the key. */
-    public void answered(String node, Record recordOrNull) {
+    public void responded(String node, Record recordOrNull) {
         Invariant.check(
                 recordOrNull == null || recordOrNull.key().equals(key),
                 "a record of the tally's key",
                 () -> recordOrNull + " for " + key);
-        int index = responses.succeed(node);
+        int index = responses.recordSuccess(node);
         if (index >= 0) {
             held[index] = recordOrNull == null || recordOrNull.versioned().isEmpty() ? null : recordOrNull;
-            answers++;
+            responseCount++;
             merged = null;
             mergedRecord = null;
         }
@@ -68,7 +68,7 @@ public final class ReadTally {
 
     /** Counts a replica that refused, failed, or will not respond in time. */
     public void failed(String node) {
-        responses.fail(node);
+        responses.recordFailure(node);
     }
 
     public Verdict verdict() {
@@ -86,18 +86,18 @@ public final class ReadTally {
     }
 
     /** The replicas that responded, in preference order. */
-    public List<String> answeredBy() {
-        return responses.in(ReplicaResponses.State.SUCCEEDED);
+    public List<String> responders() {
+        return responses.nodesIn(ReplicaResponses.State.SUCCEEDED);
     }
 
     /** The replicas that failed and have not responded since, in preference order. */
     public List<String> failedNodes() {
-        return responses.in(ReplicaResponses.State.FAILED);
+        return responses.nodesIn(ReplicaResponses.State.FAILED);
     }
 
     /** The replicas that have neither responded nor failed, in preference order. */
     public List<String> pending() {
-        return responses.in(ReplicaResponses.State.PENDING);
+        return responses.nodesIn(ReplicaResponses.State.PENDING);
     }
 
     /**
@@ -105,7 +105,7 @@ public final class ReadTally {
      * response.
      */
     public Versioned merged() {
-        Invariant.check(answers > 0, "a response from at least one replica", () -> "none for " + key);
+        Invariant.check(responseCount > 0, "a response from at least one replica", () -> "none for " + key);
         if (merged == null) {
             merge();
         }
@@ -119,7 +119,7 @@ public final class ReadTally {
     public Record mergedRecord() {
         Versioned state = merged();
         if (mergedRecord == null && !state.isEmpty()) {
-            mergedRecord = recordSaying(state);
+            mergedRecord = toRecord(state);
         }
         return mergedRecord;
     }
@@ -137,7 +137,7 @@ public final class ReadTally {
         merged = joined;
     }
 
-    private Record recordSaying(Versioned state) {
+    private Record toRecord(Versioned state) {
         for (Record record : held) {
             if (record != null && record.versioned().equals(state)) {
                 return record;
@@ -148,7 +148,7 @@ public final class ReadTally {
 
     /** Whether any replica responded with a state other than the merged one; false before the first response. */
     public boolean hasStale() {
-        if (answers == 0) {
+        if (responseCount == 0) {
             return false;
         }
         Versioned state = merged();
@@ -170,7 +170,7 @@ public final class ReadTally {
         Record target = mergedRecord();
         List<String> stale = new ArrayList<>();
         List<String> holders = new ArrayList<>();
-        for (String node : answeredBy()) {
+        for (String node : responders()) {
             boolean same = holds(responses.replicas().indexOf(node), merged);
             (same ? holders : stale).add(node);
         }

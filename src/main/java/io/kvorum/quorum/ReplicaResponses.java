@@ -21,6 +21,7 @@ final class ReplicaResponses {
 
     /** The state of each replica, by its index in {@link #replicas}. */
     private final State[] states;
+
     private final Quorum quorum;
 
     /** The number of replicas in the state SUCCEEDED. It never decreases. */
@@ -37,7 +38,7 @@ final class ReplicaResponses {
     }
 
     /** Counts a success; returns the replica's index, or -1 when it had succeeded before. */
-    int succeed(String node) {
+    int recordSuccess(String node) {
         int index = indexOf(node);
         if (states[index] == State.SUCCEEDED) {
             return -1;
@@ -51,7 +52,7 @@ final class ReplicaResponses {
     }
 
     /** Counts a failure, unless the replica has succeeded or failed before. */
-    void fail(String node) {
+    void recordFailure(String node) {
         int index = indexOf(node);
         if (states[index] == State.PENDING) {
             states[index] = State.FAILED;
@@ -71,16 +72,16 @@ final class ReplicaResponses {
         }
         int required = quorum.required();
         if (succeeded >= required) {
-            return Verdict.MET;
+            return Verdict.REACHED;
         }
         return replicas.size() - failed < required ? Verdict.IMPOSSIBLE : Verdict.PENDING;
     }
 
     private Verdict jointVerdict() {
-        if (quorum.isMetBy(node -> states[indexOf(node)] == State.SUCCEEDED)) {
-            return Verdict.MET;
+        if (quorum.isReachedBy(node -> states[indexOf(node)] == State.SUCCEEDED)) {
+            return Verdict.REACHED;
         }
-        return quorum.isMetBy(node -> states[indexOf(node)] != State.FAILED) ? Verdict.PENDING : Verdict.IMPOSSIBLE;
+        return quorum.isReachedBy(node -> states[indexOf(node)] != State.FAILED) ? Verdict.PENDING : Verdict.IMPOSSIBLE;
     }
 
     List<String> replicas() {
@@ -96,7 +97,7 @@ final class ReplicaResponses {
     }
 
     /** The replicas in this state, in preference order. */
-    List<String> in(State state) {
+    List<String> nodesIn(State state) {
         List<String> found = new ArrayList<>(replicas.size());
         for (int i = 0; i < states.length; i++) {
             if (states[i] == state) {

@@ -5,7 +5,7 @@ public enum Verdict {
     /** Too few replicas have responded so far, but enough still can. */
     PENDING,
     /** Enough replicas have responded. This verdict is final. */
-    MET,
+    REACHED,
     /** So many replicas have failed that the rest cannot form a quorum. */
     IMPOSSIBLE
 }

@@ -20,7 +20,7 @@ public final class VoteTally {
     private final ReplicaResponses responses;
 
     /** The proposer's time plus the maximum skew. Any later time comes from a faulty clock. */
-    private final long believedMillis;
+    private final long maxPlausibleMillis;
 
     /** The acceptors that rejected the ballot for an implausibly high timestamp, each with that timestamp. */
     private final Map<String, HybridTimestamp> farAhead = new LinkedHashMap<>(0);
@@ -32,7 +32,8 @@ public final class VoteTally {
     private Versioned merged;
 
     /** Whether all granted votes report the same last write. */
-    private boolean alike = true;
+    private boolean unanimous = true;
+
     private long nowMillis;
     private long promiseFloorMillis;
 
@@ -49,24 +50,24 @@ public final class VoteTally {
         this.quorum = quorum;
         this.responses = new ReplicaResponses(quorum);
         this.nowMillis = wallMillis;
-        this.believedMillis = wallMillis + maxSkewMillis;
+        this.maxPlausibleMillis = wallMillis + maxSkewMillis;
     }
 
     public void count(String node, Vote vote) {
         if (vote instanceof Vote.Granted granted) {
-            responses.succeed(node);
+            responses.recordSuccess(node);
             if (vote instanceof Vote.Promised promised) {
                 promiseFloorMillis = Math.max(promiseFloorMillis, promised.floorMillis());
             }
             add(granted.held().map(Record::versioned).orElse(Versioned.empty()));
-            if (granted.clockMillis() <= believedMillis) {
+            if (granted.clockMillis() <= maxPlausibleMillis) {
                 nowMillis = Math.max(nowMillis, granted.clockMillis());
             }
             return;
         }
-        responses.fail(node);
+        responses.recordFailure(node);
         if (vote instanceof Vote.Rejected rejected) {
-            if (rejected.highestSeen().millis() > believedMillis) {
+            if (rejected.highestSeen().millis() > maxPlausibleMillis) {
                 farAhead.put(node, rejected.highestSeen());
             } else {
                 overtakenBy = overtakenBy.max(rejected.highestSeen());
@@ -77,7 +78,7 @@ public final class VoteTally {
     }
 
     private void add(Versioned held) {
-        alike &= merged == null || isSameWrite(merged.last(), held.last());
+        unanimous &= merged == null || isSameWrite(merged.last(), held.last());
         merged = (merged == null ? Versioned.empty() : merged).merge(held, ConflictPolicy.LWW);
     }
 
@@ -99,8 +100,8 @@ public final class VoteTally {
     }
 
     /** The acceptors that granted the message, in preference order. */
-    public List<String> agreed() {
-        return responses.in(ReplicaResponses.State.SUCCEEDED);
+    public List<String> grantedBy() {
+        return responses.nodesIn(ReplicaResponses.State.SUCCEEDED);
     }
 
     /** The merge of the states that the acceptors reported. Defined once one has granted the message. */
@@ -122,11 +123,11 @@ public final class VoteTally {
      * Whether a read may return the merged state without writing it back. That is safe if no later round can find an
      * older state, and no node with a slower clock can revive an expired value.
      */
-    public boolean isSettled() {
+    public boolean isReadableWithoutWriteBack() {
         boolean open = merged.promised().compareTo(merged.maxTimestamp()) > 0;
         Sibling last = merged.last();
         boolean expired = last != null && !last.isTombstone() && last.isOver(nowMillis);
-        return alike && !open && !expired;
+        return unanimous && !open && !expired;
     }
 
     /** Whether an acceptor has rejected the ballot for a higher one, which the next round can exceed. */
@@ -138,17 +139,17 @@ public final class VoteTally {
      * The timestamp that the next ballot must exceed. One from a faulty clock counts only if the quorum cannot be
      * reached without the acceptors that hold such timestamps.
      */
-    public HybridTimestamp floor() {
+    public HybridTimestamp ballotToExceed() {
         return !farAhead.isEmpty()
-                        && !quorum.isMetBy(node -> !farAhead.containsKey(node) && !failures.containsKey(node))
+                        && !quorum.isReachedBy(node -> !farAhead.containsKey(node) && !failures.containsKey(node))
                 ? Collections.max(farAhead.values())
                 : overtakenBy;
     }
 
     /** Returns one of the permanent failures, if the acceptors without one cannot form a quorum. */
-    public Optional<KvorumException> decisiveFailure(Predicate<KvorumException> lasting) {
-        return quorum.isMetBy(node -> !failures.containsKey(node) || !lasting.test(failures.get(node)))
+    public Optional<KvorumException> decisiveFailure(Predicate<KvorumException> isPermanent) {
+        return quorum.isReachedBy(node -> !failures.containsKey(node) || !isPermanent.test(failures.get(node)))
                 ? Optional.empty()
-                : failures.values().stream().filter(lasting).findFirst();
+                : failures.values().stream().filter(isPermanent).findFirst();
     }
 }

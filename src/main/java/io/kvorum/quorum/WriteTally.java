@@ -26,12 +26,12 @@ public final class WriteTally {
 
     /** Counts a replica that has the write on its disk. */
     public void acked(String node) {
-        responses.succeed(node);
+        responses.recordSuccess(node);
     }
 
     /** Counts a replica that refused, failed, or will not respond in time. */
     public void failed(String node) {
-        responses.fail(node);
+        responses.recordFailure(node);
     }
 
     public Verdict verdict() {
@@ -50,16 +50,16 @@ public final class WriteTally {
 
     /** The replicas that have the write, in preference order. */
     public List<String> ackedBy() {
-        return responses.in(ReplicaResponses.State.SUCCEEDED);
+        return responses.nodesIn(ReplicaResponses.State.SUCCEEDED);
     }
 
     /** The replicas that failed and have not acked since, in preference order. */
     public List<String> failedNodes() {
-        return responses.in(ReplicaResponses.State.FAILED);
+        return responses.nodesIn(ReplicaResponses.State.FAILED);
     }
 
     /** The replicas that have neither acked nor failed, in preference order. */
     public List<String> pending() {
-        return responses.in(ReplicaResponses.State.PENDING);
+        return responses.nodesIn(ReplicaResponses.State.PENDING);
     }
 }

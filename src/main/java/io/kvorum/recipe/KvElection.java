@@ -75,8 +75,8 @@ public final class KvElection {
     public LeaderObserver observe(Consumer<Optional<Leader>> listener) {
         Objects.requireNonNull(listener, "listener");
         Callbacks callbacks = newCallbacks.apply(queues.confinement());
-        Observation observation =
-                new Observation(queues.loop(client), name, leader -> callbacks.call(() -> listener.accept(leader)));
+        LeaderWatcher observation =
+                new LeaderWatcher(queues.loop(client), name, leader -> callbacks.call(() -> listener.accept(leader)));
         return new LeaderObserver(
                 callbacks.start(() -> observation.start(queues.watch(client, name)), observation::close));
     }

@@ -26,8 +26,9 @@ final class BlockingRepair {
     private final WriteTally holders;
 
     /** Completes when the holders form a write quorum. */
-    private final Promise<Void> held = Promise.promise();
-    private boolean metPromise;
+    private final Promise<Void> quorumReached = Promise.promise();
+
+    private boolean isKeyReserved;
     private boolean isRefused;
 
     /**
@@ -47,14 +48,14 @@ final class BlockingRepair {
         plan.holders().forEach(holders::acked);
         plan.stale().forEach(this::send);
         decide();
-        return held.future();
+        return quorumReached.future();
     }
 
     /**
      * Counts a replica that responded after the read's quorum was reached. The record is null if the replica does not know
      * the key.
      */
-    void answered(String node, Record recordOrNull) {
+    void responded(String node, Record recordOrNull) {
         if (recordOrNull != null
                 && recordOrNull.versioned().covers(plan.merged().versioned(), policy)) {
             holders.acked(node);
@@ -79,8 +80,8 @@ final class BlockingRepair {
     }
 
     /** Whether a replica refused the merged record because it has made a Paxos promise for the key since the read. */
-    boolean metPromise() {
-        return metPromise;
+    boolean isKeyReserved() {
+        return isKeyReserved;
     }
 
     /**
@@ -95,7 +96,7 @@ final class BlockingRepair {
             if (done.succeeded()) {
                 holders.acked(node);
             } else {
-                metPromise |= ReplicaFailures.isReserved(done.cause());
+                isKeyReserved |= ReplicaFailures.isReserved(done.cause());
                 isRefused |= ReplicaFailures.is(done.cause(), FailureCode.INVALID_REQUEST);
                 holders.failed(node);
             }
@@ -105,10 +106,10 @@ final class BlockingRepair {
 
     private void decide() {
         Verdict verdict = holders.verdict();
-        if (verdict == Verdict.MET) {
-            held.tryComplete();
+        if (verdict == Verdict.REACHED) {
+            quorumReached.tryComplete();
         } else if (verdict == Verdict.IMPOSSIBLE) {
-            held.tryFail(new KvorumException(
+            quorumReached.tryFail(new KvorumException(
                     FailureCode.READ_QUORUM_UNAVAILABLE,
                     "Could not write the latest value to " + ListFormat.format(holders.failedNodes())
                             + (holders.ackedBy().isEmpty() ? "" : "; it is stored only on ")

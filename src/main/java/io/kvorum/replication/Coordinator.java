@@ -21,7 +21,7 @@ public final class Coordinator {
      * The shortest deadline whose expiry says something about the cluster. A healthy disk or CPU can take this long
      * now and then, so a request with less time counts as refused, not as a missed quorum.
      */
-    public static final long MIN_MILLIS = 100;
+    public static final long MIN_FAIR_TIMEOUT_MILLIS = 100;
 
     private final ReplicationPorts ports;
     private final ReadPath reads;
@@ -59,12 +59,12 @@ public final class Coordinator {
      *     the write, {@code OUTCOME_UNKNOWN} that it may appear later
      */
     public Future<WriteAnswer> write(WriteRequest request) {
-        return ended(Kind.WRITE, request.deadlineNanos(), request.waits(), () -> writes.write(request));
+        return runAndReport(Kind.WRITE, request.deadlineNanos(), request.waits(), () -> writes.write(request));
     }
 
     /** Reads from R replicas; fails with {@link KvorumException} if too few responded before the deadline. */
     public Future<ReadAnswer> read(ReadRequest request) {
-        return ended(Kind.READ, request.deadlineNanos(), request.waits(), () -> reads.read(request));
+        return runAndReport(Kind.READ, request.deadlineNanos(), request.waits(), () -> reads.read(request));
     }
 
     /** Reads a key only for the read repair that follows. */
@@ -100,12 +100,12 @@ public final class Coordinator {
     }
 
     /** Runs a request, and reports its result to the listener. */
-    private <T> Future<T> ended(Kind kind, long deadlineNanos, Waits waits, Supplier<Future<T>> work) {
-        boolean hurried = ports.millisUntil(deadlineNanos) < MIN_MILLIS;
+    private <T> Future<T> runAndReport(Kind kind, long deadlineNanos, Waits waits, Supplier<Future<T>> work) {
+        boolean hasShortDeadline = ports.millisUntil(deadlineNanos) < MIN_FAIR_TIMEOUT_MILLIS;
         return guarded(work).onComplete(done -> {
             waits.end();
             Result result = done.succeeded() ? Result.MET : resultOf(done.cause());
-            boolean tooShort = done.failed() && hurried && ports.millisUntil(deadlineNanos) == 0;
+            boolean tooShort = done.failed() && hasShortDeadline && ports.millisUntil(deadlineNanos) == 0;
             ports.listener().requestEnded(kind, tooShort ? Result.REFUSED : result);
         });
     }

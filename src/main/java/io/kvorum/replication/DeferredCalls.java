@@ -19,10 +19,10 @@ final class DeferredCalls {
     static final long MIN_WAIT_MILLIS = 10;
 
     /** The wait counts against the peer timeout, and may take this fraction of it. */
-    private static final int TIMEOUT_SHARE = 10;
+    private static final int TIMEOUT_DIVISOR = 10;
 
     private final Scheduler scheduler;
-    private final int busy;
+    private final int busyThreshold;
     private final long maxWaitMillis;
 
     /** The deferred items by replica. Each entry has at least one item and a running timer. */
@@ -44,13 +44,13 @@ final class DeferredCalls {
     /**
      * Creates empty queues.
      *
-     * @param busy the number of requests in flight from which the coordinator counts as busy. With fewer, the next call
+     * @param busyThreshold the number of requests in flight from which the coordinator counts as busy. With fewer, the next call
      *     may be far off
      */
-    DeferredCalls(Scheduler scheduler, int busy, long peerTimeoutMillis) {
+    DeferredCalls(Scheduler scheduler, int busyThreshold, long peerTimeoutMillis) {
         this.scheduler = scheduler;
-        this.busy = busy;
-        this.maxWaitMillis = peerTimeoutMillis / TIMEOUT_SHARE;
+        this.busyThreshold = busyThreshold;
+        this.maxWaitMillis = peerTimeoutMillis / TIMEOUT_DIVISOR;
     }
 
     /** Counts a request until {@link #requestEnded}. */
@@ -63,24 +63,24 @@ final class DeferredCalls {
     }
 
     boolean isBusy() {
-        return requests >= busy;
+        return requests >= busyThreshold;
     }
 
     /**
      * Queues an item. Callers send their next requests when they get responses, so slow responses mean rare calls.
      *
-     * @param patienceMillis after how long a response from the node counts as late
+     * @param lateAfterMillis after how long a response from the node counts as late
      */
-    void add(String node, long patienceMillis, Runnable item) {
-        long millis = Math.max(MIN_WAIT_MILLIS, Math.min(maxWaitMillis, patienceMillis));
+    void add(String node, long lateAfterMillis, Runnable item) {
+        long millis = Math.max(MIN_WAIT_MILLIS, Math.min(maxWaitMillis, lateAfterMillis));
         waiting.computeIfAbsent(
-                        node, first -> new Waiting(new ArrayList<>(), scheduler.after(millis, () -> send(first))))
+                        node, first -> new Waiting(new ArrayList<>(), scheduler.after(millis, () -> flush(first))))
                 .items()
                 .add(item);
     }
 
     /** Sends the items that wait for a node. Call this whenever anything else is sent to that node. */
-    void send(String node) {
+    void flush(String node) {
         Waiting due = waiting.remove(node);
         if (due != null) {
             due.timer().cancel();
@@ -104,7 +104,7 @@ final class DeferredCalls {
     void prefer(List<String> nodes, int place) {
         int best = place;
         for (int i = place + 1; i < nodes.size(); i++) {
-            best = sharers(nodes.get(i)) > sharers(nodes.get(best)) ? i : best;
+            best = priority(nodes.get(i)) > priority(nodes.get(best)) ? i : best;
         }
         if (best != place) {
             nodes.add(place, nodes.remove(best));
@@ -112,7 +112,7 @@ final class DeferredCalls {
     }
 
     /** Ranks a node by how many deferred items a call would carry. A node that is called anyway ranks highest. */
-    private int sharers(String node) {
+    private int priority(String node) {
         if (isCalled(node)) {
             return Integer.MAX_VALUE;
         }

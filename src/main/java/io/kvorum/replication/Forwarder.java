@@ -48,23 +48,23 @@ public final class Forwarder {
     private static final int MIN_BYTES_PER_MILLI = 1_000;
 
     private final ReplicationPorts ports;
-    private final BooleanSupplier canGiveIds;
+    private final BooleanSupplier canAssignIds;
     private final boolean retryWrites;
     private final WriteIds ids;
     private final PeerSuspicion suspicion;
 
     /** The moving average of the round-trip times of successful forwards. */
-    private long typicalNanos;
+    private long smoothedRttNanos;
 
     /**
      * Creates the forwarder of one loop.
      *
-     * @param canGiveIds whether all members currently support write ids
+     * @param canAssignIds whether all members currently support write ids
      * @param retryWrites whether plain writes are retried too. Unlike those that need Paxos, they can then apply twice
      */
-    public Forwarder(ReplicationPorts ports, BooleanSupplier canGiveIds, boolean retryWrites, LongSupplier random) {
+    public Forwarder(ReplicationPorts ports, BooleanSupplier canAssignIds, boolean retryWrites, LongSupplier random) {
         this.ports = ports;
-        this.canGiveIds = canGiveIds;
+        this.canAssignIds = canAssignIds;
         this.retryWrites = retryWrites;
         this.ids = new WriteIds(ports.clock()::nanoTime, random);
         this.suspicion = new PeerSuspicion(ports);
@@ -82,8 +82,8 @@ public final class Forwarder {
 
     /** Forwards a write that needs Paxos to these nodes, which may be none, and runs it locally as a last resort. */
     public Future<WriteAnswer> forwardOrRun(
-            WriteRequest request, List<String> nodes, Function<WriteRequest, Future<WriteAnswer>> here) {
-        return new Call(request, nodes, Optional.of(here), null).start();
+            WriteRequest request, List<String> nodes, Function<WriteRequest, Future<WriteAnswer>> localFallback) {
+        return new Call(request, nodes, Optional.of(localFallback), null).start();
     }
 
     /** The attempts of one write. */
@@ -94,58 +94,61 @@ public final class Forwarder {
         private final Deque<String> nodes;
 
         /** The write's id and retry state if this node acts as its client; otherwise null. */
-        private final RetryableWrite own;
+        private final RetryableWrite retryState;
 
         private final boolean needsPaxos;
 
         /** The time that the request had left when forwarding began. */
         private final long timeoutMillis;
-        private final Promise<WriteAnswer> answer = Promise.promise();
+
+        private final Promise<WriteAnswer> outcome = Promise.promise();
         /** Runs the write on this node once no other is left. */
-        private Optional<Function<WriteRequest, Future<WriteAnswer>>> here;
+        private Optional<Function<WriteRequest, Future<WriteAnswer>>> localFallback;
         /** Whether the client's attempt may have been applied, so that what this node sends now is a retry of it. */
-        private boolean repeatsClientsAttempt;
+        private boolean retriesClientsAttempt;
 
         /** Why the previous candidate, or this node, did not complete the write; null before the first failure. */
-        private Throwable last;
+        private Throwable lastFailure;
 
         Call(
                 WriteRequest request,
                 List<String> nodes,
-                Optional<Function<WriteRequest, Future<WriteAnswer>>> here,
+                Optional<Function<WriteRequest, Future<WriteAnswer>>> localFallback,
                 Throwable refusal) {
             this.request = request;
             this.nodes = new ArrayDeque<>(nodes);
-            this.here = here;
-            this.last = refusal;
+            this.localFallback = localFallback;
+            this.lastFailure = refusal;
             this.timeoutMillis = ports.millisUntil(request.deadlineNanos());
-            this.needsPaxos = here.isPresent() || request.needsPaxos();
-            if (!request.options().says(RequestFields.ID) && (needsPaxos || retryWrites) && canGiveIds.getAsBoolean()) {
+            this.needsPaxos = localFallback.isPresent() || request.needsPaxos();
+            if (!request.options().contains(RequestFields.ID)
+                    && (needsPaxos || retryWrites)
+                    && canAssignIds.getAsBoolean()) {
                 ids.hear(ports.clock().fastestMillis(), ports.clock().nanoTime());
-                own = ids.begin(request.key(), WriteKind.of(request, needsPaxos));
-                answer.future().onComplete(ended -> own.end());
+                retryState = ids.begin(request.key(), WriteKind.of(request, needsPaxos));
+                outcome.future().onComplete(ended -> retryState.end());
             } else {
-                own = null;
+                retryState = null;
             }
         }
 
         Future<WriteAnswer> start() {
-            guarded(this::next);
-            return answer.future();
+            guarded(this::tryNext);
+            return outcome.future();
         }
 
-        private boolean hasNoNodeLeft() {
-            return nodes.isEmpty() && here.isEmpty();
+        private boolean hasNoCandidates() {
+            return nodes.isEmpty() && localFallback.isEmpty();
         }
 
-        private void next() {
-            switch (own == null || hasNoNodeLeft() ? Turn.GO : own.takeTurn()) {
+        private void tryNext() {
+            switch (retryState == null || hasNoCandidates() ? Turn.GO : retryState.takeTurn()) {
                 case GO -> sendWhenDue();
                 case WAIT -> awaitTurn();
-                case REPLACED -> answer.complete(own.succeedAsReplaced(request.value(), request.attributes()));
+                case REPLACED -> outcome.complete(retryState.succeedAsReplaced(request.value(), request.attributes()));
                 case OVERTAKEN ->
                     giveUp(new KvorumException(
-                            FailureCode.OUTCOME_UNKNOWN, last.getMessage() + ". " + Turn.NOT_REPEATED));
+                            FailureCode.OUTCOME_UNKNOWN, lastFailure.getMessage() + ". " + Turn.NOT_REPEATED));
             }
         }
 
@@ -155,47 +158,47 @@ public final class Forwarder {
                         FailureCode.WRITE_QUORUM_UNAVAILABLE,
                         "The request timed out waiting for another write to the same key"));
             } else {
-                ports.scheduler().after(Turn.POLL_MILLIS, () -> guarded(this::next));
+                ports.scheduler().after(Turn.POLL_MILLIS, () -> guarded(this::tryNext));
             }
         }
 
         private void sendWhenDue() {
-            long delayMillis = own == null ? 0 : own.delayMillis();
+            long delayMillis = retryState == null ? 0 : retryState.delayMillis();
             boolean late = ports.isOver(request.deadlineNanos() - TimeUnit.MILLISECONDS.toNanos(delayMillis));
-            if (hasNoNodeLeft() || late) {
-                giveUp(needsPaxos && last != null ? last : nobodyTookIt(late));
+            if (hasNoCandidates() || late) {
+                giveUp(needsPaxos && lastFailure != null ? lastFailure : noReplicaAccepted(late));
             } else if (delayMillis > 0) {
-                ports.scheduler().after(delayMillis, () -> guarded(this::next));
+                ports.scheduler().after(delayMillis, () -> guarded(this::tryNext));
             } else {
-                request.abandonment().check();
+                request.abandonment().throwIfAbandoned();
                 send(nextAttempt());
             }
         }
 
-        private KvorumException nobodyTookIt(boolean late) {
-            String unsent = hasNoNodeLeft() ? ": all of them are down" : ": the request timed out before it was sent";
+        private KvorumException noReplicaAccepted(boolean late) {
+            String unsent = hasNoCandidates() ? ": all of them are down" : ": the request timed out before it was sent";
             return new KvorumException(
                     FailureCode.WRITE_QUORUM_UNAVAILABLE,
                     "None of the key's replicas could accept the write"
-                            + (last == null
+                            + (lastFailure == null
                                     ? unsent
-                                    : (late ? " in time" : "") + ". Last error: " + last.getMessage()));
+                                    : (late ? " in time" : "") + ". Last error: " + lastFailure.getMessage()));
         }
 
         private WriteRequest nextAttempt() {
-            if (own == null) {
-                return repeatsClientsAttempt
+            if (retryState == null) {
+                return retriesClientsAttempt
                         ? request.withOptions(request.options().without(RequestFields.FIRST))
                         : request;
             }
-            long patienceMillis = ROUND_TRIPS_IN_WINDOW * TimeUnit.NANOSECONDS.toMillis(typicalNanos)
+            long expectedMillis = ROUND_TRIPS_IN_WINDOW * TimeUnit.NANOSECONDS.toMillis(smoothedRttNanos)
                     + (request.value() == null ? 0 : request.value().bytes().length / MIN_BYTES_PER_MILLI);
-            return request.withOptions(request.options().and(own.nextAttempt(patienceMillis)));
+            return request.withOptions(request.options().and(retryState.nextAttempt(expectedMillis)));
         }
 
         private void send(WriteRequest attempt) {
             Future<WriteAnswer> call = nodes.isEmpty()
-                    ? Coordinator.guarded(() -> here.orElseThrow().apply(attempt))
+                    ? Coordinator.guarded(() -> localFallback.orElseThrow().apply(attempt))
                     : forward(nodes.getFirst(), attempt);
             call.onComplete(written -> guarded(() -> succeeded(written)), failure -> guarded(() -> failed(failure)));
         }
@@ -205,10 +208,10 @@ public final class Forwarder {
             long sentNanos = ports.clock().nanoTime();
             ports.listener().forwarded(node);
             Future<WriteAnswer> call = ports.replicas().forward(node, attempt);
-            boolean mayLeave = attempt.options().says(RequestFields.ID);
-            return (mayLeave ? unlessSilent(node, call) : call).andThen(result -> {
+            boolean mayFailOver = attempt.options().contains(RequestFields.ID);
+            return (mayFailOver ? awaitUnlessUnresponsive(node, call) : call).andThen(result -> {
                 if (result.succeeded()) {
-                    typicalNanos += (ports.clock().nanoTime() - sentNanos - typicalNanos) / SMOOTHING;
+                    smoothedRttNanos += (ports.clock().nanoTime() - sentNanos - smoothedRttNanos) / SMOOTHING;
                 }
             });
         }
@@ -217,15 +220,15 @@ public final class Forwarder {
          * Waits for a forwarded write, but abandons an unresponsive node if there is another candidate. A replica also
          * abandons a node that reports itself sick, because it can run the write locally.
          */
-        private Future<WriteAnswer> unlessSilent(String node, Future<WriteAnswer> call) {
-            BooleanSupplier isLost = () -> suspicion.isSilent(node)
-                    || (here.isPresent() && ports.replicas().isSick(node));
-            return suspicion.unless(isLost, node, call).compose(response -> {
+        private Future<WriteAnswer> awaitUnlessUnresponsive(String node, Future<WriteAnswer> call) {
+            BooleanSupplier shouldAbandon = () -> suspicion.pollUnresponsive(node)
+                    || (localFallback.isPresent() && ports.replicas().isSick(node));
+            return suspicion.awaitUnless(shouldAbandon, node, call).compose(response -> {
                 if (response.isPresent() || ports.replicas().hasLeft(node)) {
                     return call;
                 }
-                return here.isEmpty() && nodes.stream().skip(1).allMatch(suspicion::isSilent)
-                        ? unlessSilent(node, call)
+                return localFallback.isEmpty() && nodes.stream().skip(1).allMatch(suspicion::pollUnresponsive)
+                        ? awaitUnlessUnresponsive(node, call)
                         : Future.failedFuture(new KvorumException(
                                 FailureCode.OUTCOME_UNKNOWN,
                                 "Node " + node + " stopped responding, and may or may not have applied the write"));
@@ -233,28 +236,28 @@ public final class Forwarder {
         }
 
         private void succeeded(WriteAnswer written) {
-            if (own != null) {
-                own.succeeded(written.timestamp(), written.quorumResult());
+            if (retryState != null) {
+                retryState.succeeded(written.timestamp(), written.quorumResult());
             }
-            answer.complete(written);
+            outcome.complete(written);
         }
 
         private void failed(Throwable failure) {
-            Next verdict = judge(failure);
+            Next action = recordFailure(failure);
             // A refusal of this node's own id must not reach the client, because it would blame the client's clock.
-            if (verdict != Next.RESEND) {
-                last = failure;
+            if (action != Next.RESEND) {
+                lastFailure = failure;
             }
-            switch (verdict) {
-                case RESEND -> next();
+            switch (action) {
+                case RESEND -> tryNext();
                 case RETRY -> {
                     if (nodes.poll() == null || (needsPaxos && isLateRefusal(failure))) {
                         nodes.clear();
-                        here = Optional.empty();
+                        localFallback = Optional.empty();
                     }
-                    next();
+                    tryNext();
                 }
-                case FAIL -> answer.fail(failure);
+                case FAIL -> outcome.fail(failure);
                 case UNKNOWN -> giveUp(failure);
             }
         }
@@ -267,40 +270,41 @@ public final class Forwarder {
             long leftMillis = ports.millisUntil(request.deadlineNanos());
             return leftMillis < timeoutMillis / 2
                     && !ReplicaFailures.is(failure, FailureCode.OUTCOME_UNKNOWN)
-                    && (leftMillis < Coordinator.MIN_MILLIS || ReplicaFailures.is(failure, FailureCode.OVERLOADED));
+                    && (leftMillis < Coordinator.MIN_FAIR_TIMEOUT_MILLIS
+                            || ReplicaFailures.is(failure, FailureCode.OVERLOADED));
         }
 
         /** Records a failed attempt in the retry state, and returns what to do next. */
-        private Next judge(Throwable failure) {
+        private Next recordFailure(Throwable failure) {
             if (!(failure instanceof KvorumException known)) {
                 return Next.FAIL;
             }
-            boolean isRepeatable = Attempt.isRepeatable(known);
-            if (own != null) {
-                return own.failed(known.code(), isRepeatable);
+            boolean isRetryable = Attempt.isRetryable(known);
+            if (retryState != null) {
+                return retryState.failed(known.code(), isRetryable);
             }
             // A plain write must not be retried within its window, which only its client can renew.
-            boolean hasReceipt = request.options().says(RequestFields.ID) && request.needsPaxos();
-            if (known.code() == FailureCode.OUTCOME_UNKNOWN && here.isPresent() && hasReceipt && isRepeatable) {
-                repeatsClientsAttempt = true;
+            boolean hasReceipt = request.options().contains(RequestFields.ID) && request.needsPaxos();
+            if (known.code() == FailureCode.OUTCOME_UNKNOWN && localFallback.isPresent() && hasReceipt && isRetryable) {
+                retriesClientsAttempt = true;
                 return Next.RETRY;
             }
-            if (ReplicaFailures.isForAnother(known)) {
+            if (ReplicaFailures.allowsFailover(known)) {
                 return Next.RETRY;
             }
             return RetryableWrite.isVerdict(known.code()) ? Next.FAIL : Next.UNKNOWN;
         }
 
         /** Fails the write. The failure becomes an unknown outcome if an earlier attempt may have been applied. */
-        private void giveUp(Throwable why) {
-            boolean isInDoubt = own == null ? repeatsClientsAttempt : own.isInDoubt();
-            answer.tryFail(
-                    isInDoubt && !ReplicaFailures.is(why, FailureCode.OUTCOME_UNKNOWN)
+        private void giveUp(Throwable cause) {
+            boolean isInDoubt = retryState == null ? retriesClientsAttempt : retryState.isInDoubt();
+            outcome.tryFail(
+                    isInDoubt && !ReplicaFailures.is(cause, FailureCode.OUTCOME_UNKNOWN)
                             ? new KvorumException(
                                     FailureCode.OUTCOME_UNKNOWN,
                                     "The write may or may not have been applied, because an earlier attempt was not"
-                                            + " confirmed. The retry failed: " + why.getMessage())
-                            : why);
+                                            + " confirmed. The retry failed: " + cause.getMessage())
+                            : cause);
         }
 
         private void guarded(Runnable step) {

@@ -13,17 +13,17 @@ import java.util.concurrent.TimeUnit;
  */
 final class HedgeDelay {
     /** The number of recent response times that the percentile is computed from. */
-    private static final int REMEMBERED = 256;
+    private static final int WINDOW_SIZE = 256;
 
     /** The delay is recomputed after this many new response times. */
-    private static final int REMADE_AFTER = 32;
+    private static final int RECOMPUTE_INTERVAL = 32;
 
     private static final double PERCENTILE = 0.95;
     /**
      * The factor between the percentile and the delay. A second call has a cost too, so a replica gets more than the
      * usual time.
      */
-    private static final int GENEROSITY = 2;
+    private static final int DELAY_FACTOR = 2;
 
     private static final long MIN_MILLIS = 5;
     /**
@@ -37,27 +37,27 @@ final class HedgeDelay {
      * sixteen buckets per doubling, from an eighth of a millisecond to an hour. Sorting the times repeatedly cost as much
      * as all other processing of a response.
      */
-    private static final int STEP_SHIFT = 19;
+    private static final int BUCKET_SHIFT = 19;
 
-    private static final int FIRST_STEP = Float.floatToIntBits(1 << 17) >>> STEP_SHIFT;
-    private static final int STEPS = 25 * 16;
+    private static final int FIRST_BUCKET = Float.floatToIntBits(1 << 17) >>> BUCKET_SHIFT;
+    private static final int BUCKETS = 25 * 16;
 
     private final long maxMillis;
 
     /** A ring buffer with the histogram bucket of each recent sample. */
-    private final short[] recentSteps = new short[REMEMBERED];
+    private final short[] recentBuckets = new short[WINDOW_SIZE];
 
     /** The histogram: how many samples in the ring buffer fall into each bucket. */
-    private final short[] counts = new short[STEPS];
+    private final short[] counts = new short[BUCKETS];
 
     /** The consecutive late responses of each replica. A timely response removes the entry. */
     private final Map<String, Integer> lateInARow = new HashMap<>();
 
     /** The total number of samples, which also gives the next position in the ring buffer. */
-    private long answers;
+    private long samples;
 
     /** The current hedge delay; {@link Long#MAX_VALUE} until there are enough samples. */
-    private long patienceMillis = Long.MAX_VALUE;
+    private long delayMillis = Long.MAX_VALUE;
 
     /**
      * Creates a tracker without samples.
@@ -69,60 +69,60 @@ final class HedgeDelay {
     }
 
     /** How long to wait for responses before another replica is asked. Unlimited until there are enough samples. */
-    long patienceMillis() {
-        return patienceMillis;
+    long delayMillis() {
+        return delayMillis;
     }
 
     /**
-     * Like {@link #patienceMillis()}, but returns the guess until there are enough samples. A node may serve only a few
+     * Like {@link #delayMillis()}, but returns the guess until there are enough samples. A node may serve only a few
      * lists while it runs.
      */
-    long patienceMillis(long guessMillis) {
-        return patienceMillis == Long.MAX_VALUE ? guessMillis : patienceMillis;
+    long delayMillis(long guessMillis) {
+        return delayMillis == Long.MAX_VALUE ? guessMillis : delayMillis;
     }
 
     /** Records how long a replica took to respond. */
-    void answered(String node, long nanos) {
-        if (TimeUnit.NANOSECONDS.toMillis(nanos) >= patienceMillis) {
-            late(node);
+    void responded(String node, long nanos) {
+        if (TimeUnit.NANOSECONDS.toMillis(nanos) >= delayMillis) {
+            recordLate(node);
         } else if (!lateInARow.isEmpty()) {
             lateInARow.remove(node);
         }
         // A slow replica's response times must not raise the percentile.
         if (!isSlow(node)) {
-            remember(nanos);
-            if (answers % REMADE_AFTER == 0) {
-                remake();
+            addSample(nanos);
+            if (samples % RECOMPUTE_INTERVAL == 0) {
+                recomputeDelay();
             }
         }
     }
 
-    private void remember(long nanos) {
-        int at = (int) (answers % REMEMBERED);
-        if (answers >= REMEMBERED) {
-            counts[recentSteps[at]]--;
+    private void addSample(long nanos) {
+        int at = (int) (samples % WINDOW_SIZE);
+        if (samples >= WINDOW_SIZE) {
+            counts[recentBuckets[at]]--;
         }
-        int step = (Float.floatToIntBits((float) nanos) >>> STEP_SHIFT) - FIRST_STEP;
-        recentSteps[at] = (short) Math.max(0, Math.min(STEPS - 1, step));
-        counts[recentSteps[at]]++;
-        answers++;
+        int bucket = (Float.floatToIntBits((float) nanos) >>> BUCKET_SHIFT) - FIRST_BUCKET;
+        recentBuckets[at] = (short) Math.max(0, Math.min(BUCKETS - 1, bucket));
+        counts[recentBuckets[at]]++;
+        samples++;
     }
 
-    private void remake() {
-        int remembered = (int) Math.min(answers, REMEMBERED);
-        int slower = remembered - 1 - (int) (PERCENTILE * (remembered - 1));
-        int step = STEPS - 1;
-        while (counts[step] <= slower) {
-            slower -= counts[step--];
+    private void recomputeDelay() {
+        int windowSize = (int) Math.min(samples, WINDOW_SIZE);
+        int slower = windowSize - 1 - (int) (PERCENTILE * (windowSize - 1));
+        int bucket = BUCKETS - 1;
+        while (counts[bucket] <= slower) {
+            slower -= counts[bucket--];
         }
         // The lower bound of the next bucket is greater than every time in this bucket.
-        long usual = (long) Float.intBitsToFloat((FIRST_STEP + step + 1) << STEP_SHIFT);
-        long millis = TimeUnit.NANOSECONDS.toMillis(GENEROSITY * usual) + 1;
-        patienceMillis = Math.max(MIN_MILLIS, Math.min(maxMillis, millis));
+        long percentileNanos = (long) Float.intBitsToFloat((FIRST_BUCKET + bucket + 1) << BUCKET_SHIFT);
+        long millis = TimeUnit.NANOSECONDS.toMillis(DELAY_FACTOR * percentileNanos) + 1;
+        delayMillis = Math.max(MIN_MILLIS, Math.min(maxMillis, millis));
     }
 
     /** Records that a replica has not responded within the delay. */
-    void late(String node) {
+    void recordLate(String node) {
         lateInARow.merge(node, 1, Integer::sum);
     }
 

@@ -19,12 +19,12 @@ public final class LargeReads {
     private static final int COPIES = 8;
 
     private final LongSupplier limit;
-    private final ArrayDeque<Turn> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Ticket> waiting = new ArrayDeque<>();
 
     /** The bytes that admitted reads have reserved and not yet released. */
-    private long taken;
+    private long reservedBytes;
     /** The queue's length for metrics scrapes, because other threads must not touch the queue itself. */
-    private volatile int shownWaiting;
+    private volatile int publishedWaiting;
 
     /**
      * Creates an empty queue.
@@ -37,61 +37,62 @@ public final class LargeReads {
     }
 
     /** A read's place in the queue. */
-    public static final class Turn {
+    public static final class Ticket {
         private final long bytes;
-        private final Promise<Long> come = Promise.promise();
+        private final Promise<Long> admitted = Promise.promise();
 
-        private Turn(long bytes) {
+        private Ticket(long bytes) {
             this.bytes = bytes;
         }
 
         /**
-         * Completes when the read may begin, with the number of bytes that it must pass to {@link LargeReads#leave}.
+         * Completes when the read may begin, with the number of bytes that it must pass to {@link LargeReads#release}.
          */
-        public Future<Long> come() {
-            return come.future();
+        public Future<Long> admitted() {
+            return admitted.future();
         }
     }
 
     /** Enqueues a read of a record with the given encoded length. */
-    public Turn enter(long lineBytes) {
-        Turn last = new Turn(COPIES * lineBytes);
-        waiting.add(last);
-        letIn();
-        return last;
+    public Ticket enqueue(long lineBytes) {
+        Ticket ticket = new Ticket(COPIES * lineBytes);
+        waiting.add(ticket);
+        admitWaiting();
+        return ticket;
     }
 
     /** Removes a read that gave up waiting. It is never admitted, and it no longer blocks other reads. */
-    public void forget(Turn turn) {
-        waiting.removeFirstOccurrence(turn);
-        letIn();
+    public void cancel(Ticket ticket) {
+        waiting.removeFirstOccurrence(ticket);
+        admitWaiting();
     }
 
     /** Releases the memory of a read that no longer holds any record. */
-    public void leave(long bytes) {
-        taken -= bytes;
-        letIn();
+    public void release(long bytes) {
+        reservedBytes -= bytes;
+        admitWaiting();
     }
 
     /** The number of waiting reads. Callable from any thread. */
     int waiting() {
-        return shownWaiting;
+        return publishedWaiting;
     }
 
     /** The failure of a read that was not admitted before its deadline. */
-    public static KvorumException tooLate(long lineBytes) {
+    public static KvorumException timeoutFailure(long lineBytes) {
         return new KvorumException(
                 FailureCode.OVERLOADED,
                 "Timed out waiting for enough free memory to read a record of " + lineBytes
                         + " bytes. Reduce the number of concurrent large reads, or increase the heap");
     }
 
-    private void letIn() {
-        while (!waiting.isEmpty() && (taken == 0 || taken + waiting.peek().bytes <= limit.getAsLong())) {
-            Turn next = waiting.remove();
-            taken += next.bytes;
-            next.come.complete(next.bytes);
+    private void admitWaiting() {
+        while (!waiting.isEmpty()
+                && (reservedBytes == 0 || reservedBytes + waiting.peek().bytes <= limit.getAsLong())) {
+            Ticket next = waiting.remove();
+            reservedBytes += next.bytes;
+            next.admitted.complete(next.bytes);
         }
-        shownWaiting = waiting.size();
+        publishedWaiting = waiting.size();
     }
 }

@@ -136,7 +136,7 @@ public record Layout(Ring ring, QuorumSpec spec, long version, Layout next) {
      * default.
      */
     public static ToIntFunction<QuorumSpec> required(QuorumLevel levelOrNull, ToIntFunction<QuorumSpec> otherwise) {
-        return levelOrNull == null ? otherwise : spec -> levelOrNull.cutTo(spec.n());
+        return levelOrNull == null ? otherwise : spec -> levelOrNull.cappedAt(spec.n());
     }
 
     /**

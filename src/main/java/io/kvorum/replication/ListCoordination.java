@@ -241,7 +241,7 @@ final class ListCoordination {
                 || !key.merged().isAlike()) {
             return null;
         }
-        ListedKey listed = key.merged().said();
+        ListedKey listed = key.merged().entry();
         long version = listed.version();
         return request.known().contains(version)
                 ? new ListEntry(listed.key(), listed.values(), null, false, version, null)
@@ -251,7 +251,7 @@ final class ListCoordination {
     private static long size(ListCandidate candidate, boolean withValues) {
         long size = ENTRY_BYTES + candidate.name().length();
         if (withValues && candidate instanceof ListCandidate.Key key) {
-            for (ListedValue value : key.merged().said().values()) {
+            for (ListedValue value : key.merged().entry().values()) {
                 size += value.bytes();
             }
         }
@@ -273,7 +273,7 @@ final class ListCoordination {
             return readByQuorum(key.key());
         }
         if (!request.values()) {
-            return Future.succeededFuture(new ListEntry(key.key(), key.said().values(), null));
+            return Future.succeededFuture(new ListEntry(key.key(), key.entry().values(), null));
         }
         // The replicas agree on the key, so the record of any one of them will do.
         return key.record() != null
@@ -291,8 +291,8 @@ final class ListCoordination {
                 ? null
                 : ListEntry.of(
                         key.key(), record.versioned().shownAt(ports.clock().wallMillis()), true);
-        return entry != null && saysTheSame(key.said().values(), entry.values())
-                ? Future.succeededFuture(withVersion(entry, record, key.said()::dots))
+        return entry != null && saysTheSame(key.entry().values(), entry.values())
+                ? Future.succeededFuture(withVersion(entry, record, key.entry()::dots))
                 : readByQuorum(key.key());
     }
 

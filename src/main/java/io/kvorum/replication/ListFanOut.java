@@ -91,7 +91,7 @@ final class ListFanOut {
             // a frozen member.
             long silence = settings.busy().silenceMillis();
             long patience =
-                    Math.min(hedgeDelay.patienceMillis(silence), Math.min(2 * silence, settings.peerTimeoutMillis()));
+                    Math.min(hedgeDelay.delayMillis(silence), Math.min(2 * silence, settings.peerTimeoutMillis()));
             alarm = ports.scheduler().after(patience, this::impatient);
         }
         return answer.future();
@@ -108,7 +108,7 @@ final class ListFanOut {
             silent.remove(node);
             if (ended.succeeded()) {
                 if (!node.equals(settings.self())) {
-                    hedgeDelay.answered(node, ports.clock().nanoTime() - since);
+                    hedgeDelay.responded(node, ports.clock().nanoTime() - since);
                 }
                 answered(node, ended.result());
             } else {
@@ -119,15 +119,15 @@ final class ListFanOut {
         });
     }
 
-    private void answered(String node, KeysResponse said) {
+    private void answered(String node, KeysResponse response) {
         if (answer.future().isComplete()) {
             return;
         }
-        tally.answered(node, said);
+        tally.answered(node, response);
         // Checking the whole ring is expensive, and only pays if the remaining members may never respond.
         if (tally.isMet() || ((isImpatient || layout.isMoving()) && tally.isMetAllTheSame())) {
             complete();
-        } else if (said.among() != null) {
+        } else if (response.among() != null) {
             askNext();
         }
     }
@@ -141,7 +141,7 @@ final class ListFanOut {
         isImpatient = true;
         for (String node : new ArrayList<>(silent)) {
             if (!node.equals(settings.self())) {
-                hedgeDelay.late(node);
+                hedgeDelay.recordLate(node);
                 ports.listener().hedged(node);
             }
         }

@@ -43,29 +43,29 @@ final class ListTally {
 
     /** One node's response, and the merge's position in it. */
     private static final class Source {
-        private final KeysResponse said;
+        private final KeysResponse response;
         private int at;
 
-        Source(KeysResponse said) {
-            this.said = said;
+        Source(KeysResponse response) {
+            this.response = response;
         }
 
         ListedKey next() {
-            return at < said.page().keys().size() ? said.page().keys().get(at) : null;
+            return at < response.page().keys().size() ? response.page().keys().get(at) : null;
         }
     }
 
     /**
      * A key that at least one replica holds.
      *
-     * @param said the key as the holder listed it
+     * @param entry the key as the holder listed it
      * @param holder one of the replicas that have the key
      * @param isAlike whether all responding replicas agree. If not, the key must be read
      * @param record the holder's record if it came with the holder's page, otherwise null
      */
-    record Merged(ListedKey said, String holder, boolean isAlike, Record record) {
+    record Merged(ListedKey entry, String holder, boolean isAlike, Record record) {
         String key() {
-            return said.key();
+            return entry.key();
         }
     }
 
@@ -79,9 +79,9 @@ final class ListTally {
     record Part(List<Merged> keys, String upTo, List<ListedPage> pages) {}
 
     /** Adds a node's response. Only the first response of each node counts. */
-    void answered(String node, KeysResponse said) {
-        if (sources.putIfAbsent(node, new Source(said)) == null) {
-            holding.put(node, said.counted(node, layout.ring().placement()));
+    void answered(String node, KeysResponse response) {
+        if (sources.putIfAbsent(node, new Source(response)) == null) {
+            holding.put(node, response.counted(node, layout.ring().placement()));
         }
     }
 
@@ -125,14 +125,14 @@ final class ListTally {
         return new Part(
                 keys,
                 upTo,
-                sources.values().stream().map(source -> source.said.page()).toList());
+                sources.values().stream().map(source -> source.response.page()).toList());
     }
 
     /** The smallest last key among the nodes that have more keys; null if no node has more. */
     private String upTo() {
         String min = null;
         for (Source source : sources.values()) {
-            String last = source.said.page().upTo();
+            String last = source.response.page().upTo();
             if (last != null && isWithin(last, min)) {
                 min = last;
             }
@@ -171,11 +171,11 @@ final class ListTally {
             if (source == null || !holds(node, key)) {
                 continue;
             }
-            ListedKey said = isAt(source, key) ? source.next() : null;
-            isAlike &= counted == 0 || isSame(said, listed);
+            ListedKey candidate = isAt(source, key) ? source.next() : null;
+            isAlike &= counted == 0 || isSame(candidate, listed);
             counted++;
-            if (said != null && !self.equals(holder)) {
-                listed = said;
+            if (candidate != null && !self.equals(holder)) {
+                listed = candidate;
                 holder = node;
             }
         }
@@ -185,7 +185,7 @@ final class ListTally {
                         listed,
                         holder,
                         isAlike,
-                        sources.get(holder).said.records().get(key));
+                        sources.get(holder).response.records().get(key));
     }
 
     private static boolean isSame(ListedKey one, ListedKey other) {

@@ -26,7 +26,8 @@ final class MovedReplicas {
     private final WriteRequest request;
 
     /** The write's result under the earlier layout. */
-    private final WriteAnswer met;
+    private final WriteAnswer earlierResult;
+
     private final Record record;
     private final QuorumSpec spec;
     private final Quorum quorum;
@@ -34,29 +35,29 @@ final class MovedReplicas {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final Hints hints;
-    private final Promise<WriteAnswer> answer = Promise.promise();
+    private final Promise<WriteAnswer> response = Promise.promise();
 
     /** Whether a replica refused the record because the key has a Paxos promise. */
-    private boolean reserved;
+    private boolean keyReserved;
 
     /**
      * Creates the follow-up without sending anything.
      *
-     * @param met the write's result under the earlier layout
+     * @param earlierResult the write's result under the earlier layout
      * @param layout the current layout
      */
     MovedReplicas(
             WriteRequest request,
-            WriteAnswer met,
+            WriteAnswer earlierResult,
             Layout layout,
             ReplicationSettings settings,
             ReplicationPorts ports,
             Hints hints) {
         this.request = request;
-        this.met = met;
-        this.record = Record.of(met.key(), met.versioned());
+        this.earlierResult = earlierResult;
+        this.record = Record.of(earlierResult.key(), earlierResult.versioned());
         this.spec = layout.spec();
-        this.quorum = layout.quorum(met.key(), Layout.required(request.w(), QuorumSpec::w));
+        this.quorum = layout.quorum(earlierResult.key(), Layout.required(request.w(), QuorumSpec::w));
         this.tally = new WriteTally(quorum);
         this.settings = settings;
         this.ports = ports;
@@ -71,18 +72,20 @@ final class MovedReplicas {
     Future<WriteAnswer> start(List<String> acked) {
         tally.replicas().stream().filter(acked::contains).forEach(tally::acked);
         Scheduler.Cancellable deadline =
-                ports.scheduler().after(ports.millisUntil(request.deadlineNanos()), this::unknown);
-        long until = ports.nanosIn(settings.peerTimeoutMillis());
+                ports.scheduler().after(ports.millisUntil(request.deadlineNanos()), this::failWithUnknownOutcome);
+        long callDeadlineNanos = ports.nanosIn(settings.peerTimeoutMillis());
         decide();
         for (String node : tally.pending()) {
-            ports.replicas().store(node, record, until).onComplete(stored -> onAck(node), failure -> onFailure(node, failure));
+            ports.replicas()
+                    .store(node, record, callDeadlineNanos)
+                    .onComplete(stored -> onAck(node), failure -> onFailure(node, failure));
         }
-        return answer.future().onComplete(ended -> deadline.cancel());
+        return response.future().onComplete(ended -> deadline.cancel());
     }
 
     /** Whether a Paxos round may complete the write; see {@link WriteCoordination#leftToPaxos}. */
     boolean isLeftToPaxos() {
-        return reserved && !request.isRewrite();
+        return keyReserved && !request.isRewrite();
     }
 
     private void onAck(String node) {
@@ -92,29 +95,29 @@ final class MovedReplicas {
 
     private void onFailure(String node, Throwable failure) {
         tally.failed(node);
-        reserved |= ReplicaFailures.isReserved(failure);
-        if (ReplicaFailures.isForLater(failure)) {
+        keyReserved |= ReplicaFailures.isReserved(failure);
+        if (ReplicaFailures.needsHint(failure)) {
             hints.add(node, record);
         }
         decide();
     }
 
     private void decide() {
-        if (tally.verdict() == Verdict.MET) {
+        if (tally.verdict() == Verdict.REACHED) {
             boolean strict = QuorumSpec.isStrict(spec.n(), quorum.required(), spec.r());
-            answer.tryComplete(new WriteAnswer(
-                    met.key(),
-                    met.versioned(),
-                    met.timestamp(),
+            response.tryComplete(new WriteAnswer(
+                    earlierResult.key(),
+                    earlierResult.versioned(),
+                    earlierResult.timestamp(),
                     new QuorumResult(
                             spec.n(), quorum.required(), tally.replicas().size(), tally.ackedBy(), strict)));
         } else if (tally.verdict() == Verdict.IMPOSSIBLE) {
-            unknown();
+            failWithUnknownOutcome();
         }
     }
 
-    private void unknown() {
-        answer.tryFail(new KvorumException(
+    private void failWithUnknownOutcome() {
+        response.tryFail(new KvorumException(
                 FailureCode.OUTCOME_UNKNOWN,
                 "The key's replicas changed while the write was in progress, so the write may or may not take effect."
                         + " It needed acknowledgements from " + quorum + ", but got "

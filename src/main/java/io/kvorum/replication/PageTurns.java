@@ -28,18 +28,18 @@ final class PageTurns {
      */
     <T> Future<T> take(long bytes, long deadlineNanos, Supplier<Future<T>> work) {
         Promise<T> answer = Promise.promise();
-        LargeReads.Turn turn = pages.enter(bytes);
-        Scheduler.Cancellable alarm = turn.come().isComplete()
+        LargeReads.Ticket turn = pages.enqueue(bytes);
+        Scheduler.Cancellable alarm = turn.admitted().isComplete()
                 ? () -> {}
                 : ports.scheduler().after(ports.millisUntil(deadlineNanos), () -> {
-                    pages.forget(turn);
+                    pages.cancel(turn);
                     answer.fail(new KvorumException(
                             FailureCode.OVERLOADED, "Timed out waiting for other list requests to free memory"));
                 });
-        turn.come().onSuccess(taken -> {
+        turn.admitted().onSuccess(taken -> {
             alarm.cancel();
             work.get().onComplete(ended -> {
-                pages.leave(taken);
+                pages.release(taken);
                 answer.handle(ended);
             });
         });

@@ -32,7 +32,7 @@ public final class PeerSuspicion {
      * Samples the failure detector and records the result. Returns true if the node is down, or has been suspected at
      * every check for {@link #CONFIRM_NANOS}.
      */
-    public boolean isSilent(String node) {
+    public boolean pollUnresponsive(String node) {
         boolean down = !ports.replicas().isUp(node);
         if (down || !ports.replicas().suspects(node)) {
             suspectedSinceNanos.remove(node);
@@ -47,28 +47,28 @@ public final class PeerSuspicion {
      *
      * @return empty if the node has stopped responding
      */
-    public <T> Future<Optional<T>> unlessSilent(String node, Future<T> call) {
-        return unless(() -> isSilent(node), node, call);
+    public <T> Future<Optional<T>> awaitUnlessUnresponsive(String node, Future<T> call) {
+        return awaitUnless(() -> pollUnresponsive(node), node, call);
     }
 
-    /** Like {@link #unlessSilent}, with the caller's own condition for giving up. */
-    <T> Future<Optional<T>> unless(BooleanSupplier isLost, String node, Future<T> call) {
+    /** Like {@link #awaitUnlessUnresponsive}, with the caller's own condition for giving up. */
+    <T> Future<Optional<T>> awaitUnless(BooleanSupplier shouldAbandon, String node, Future<T> call) {
         Promise<Optional<T>> result = Promise.promise();
-        call.onComplete(answer -> result.tryComplete(Optional.of(answer)), result::tryFail);
-        recheck(isLost, node, result);
+        call.onComplete(response -> result.tryComplete(Optional.of(response)), result::tryFail);
+        recheck(shouldAbandon, node, result);
         return result.future();
     }
 
-    private <T> void recheck(BooleanSupplier isLost, String node, Promise<Optional<T>> result) {
+    private <T> void recheck(BooleanSupplier shouldAbandon, String node, Promise<Optional<T>> result) {
         ports.scheduler().after(RECHECK_MILLIS, () -> {
             if (result.future().isComplete()) {
                 return;
             }
-            if (isLost.getAsBoolean()) {
+            if (shouldAbandon.getAsBoolean()) {
                 result.complete(Optional.empty());
             } else {
                 ports.replicas().probe(node);
-                recheck(isLost, node, result);
+                recheck(shouldAbandon, node, result);
             }
         });
     }

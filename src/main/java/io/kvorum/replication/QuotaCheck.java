@@ -48,7 +48,7 @@ final class QuotaCheck {
 
     private boolean isExempt(WriteRequest request) {
         Attempt attempt = request.attempt();
-        if (attempt != null && !attempt.first() && (attempt.isPlainRepeat() || isTooOldForReceipt(attempt))) {
+        if (attempt != null && !attempt.first() && (attempt.isPlainRetry() || isTooOldForReceipt(attempt))) {
             // No read can rule out that an earlier attempt was applied.
             return true;
         }
@@ -101,7 +101,7 @@ final class QuotaCheck {
     }
 
     private void requireRoom(WriteRequest request, Versioned seen) {
-        if (!request.holdsFor(AnswerJson.onlyValue(seen))) {
+        if (!request.conditionsHold(AnswerJson.onlyValue(seen))) {
             // The write will fail its condition, and the client needs that failure rather than a quota error.
             return;
         }

@@ -31,6 +31,7 @@ final class ReadCoordination {
 
     /** The key's replicas in the order in which they are contacted. This node is first if it is one of them. */
     private final List<String> order;
+
     private final Quorum quorum;
     private final int required;
     private final Layout layout;
@@ -38,19 +39,20 @@ final class ReadCoordination {
     private final ReplicationPorts ports;
     private final Shared shared;
 
-    /** The machine's time when the read began, which limits how late it may repair; see {@link ReadRepair#ofRead}. */
+    /** The machine's time when the read began, which limits how late it may repair; see {@link ReadRepair#forRead}. */
     private final long beganMillis;
+
     private final ReadTally tally;
-    private final Promise<ReadAnswer> answer = Promise.promise();
+    private final Promise<ReadAnswer> response = Promise.promise();
 
     /** The read's only timer, set for the next hedge or for the deadline, whichever comes first. */
-    private Scheduler.Cancellable alarm = () -> {};
+    private Scheduler.Cancellable timer = () -> {};
 
     /** The number of replicas contacted so far, which are a prefix of {@link #order}. */
-    private int asked;
+    private int contacted;
 
-    /** The number of replicas that have been checked for lateness, each only once. Never exceeds {@link #asked}. */
-    private int judged;
+    /** The number of replicas that have been checked for lateness, each only once. Never exceeds {@link #contacted}. */
+    private int checkedForLateness;
 
     /** The number of contacted replicas that have neither responded nor failed, including deferred fetches. */
     private int outstanding;
@@ -62,31 +64,31 @@ final class ReadCoordination {
     private boolean decided;
 
     /** Whether the final check for stale replicas has run. It runs once, after the last response of a decided read. */
-    private boolean repaired;
+    private boolean repairChecked;
     /** Whether many other reads were in flight when the first replicas were contacted. */
-    private boolean crowded;
+    private boolean coordinatorBusy;
 
     /** The repair that delays the response; null before the quorum is reached, or if the read needs none. */
-    private BlockingRepair blocking;
+    private BlockingRepair blockingRepair;
 
     /** Receives each replica's response in a monotonic read; null in any other read. */
     private ReplicaObserver observer;
     /** Whether the read ends immediately if a Paxos round wrote this node's own record. */
-    private BooleanSupplier yieldsToRounds = () -> false;
+    private BooleanSupplier yieldsToPaxos = () -> false;
 
     /** The local replica's failure, if any. It is reported separately, because a peer's later failure would hide it. */
-    private Throwable ownFailure;
+    private Throwable localFailure;
 
     /** The most recent failure of a peer or of the blocking repair, if any. */
     private Throwable lastFailure;
 
     /** The local record. Its digest lets peers with the same record respond without sending it. */
-    private Replicas.Look own = Replicas.Look.UNKNOWN;
+    private Replicas.Lookup local = Replicas.Lookup.UNKNOWN;
     /** The bytes that this read has reserved in {@link LargeReads}. */
-    private long taken;
+    private long reservedBytes;
 
     /** The read's place in the queue for memory; null while it is not waiting. */
-    private LargeReads.Turn turn;
+    private LargeReads.Ticket memoryTicket;
 
     /** The state that all reads of one coordinator share. */
     record Shared(ReadRepair repair, HedgeDelay hedgeDelay, LargeReads largeReads, DeferredCalls deferred) {}
@@ -125,14 +127,14 @@ final class ReadCoordination {
      * Makes the read skip the other replicas if a Paxos round wrote this node's own record. The read then yields that
      * local record, which must not be returned to a client.
      */
-    ReadCoordination yieldingToRounds(BooleanSupplier yields) {
-        yieldsToRounds = yields;
+    ReadCoordination yieldingToPaxos(BooleanSupplier yields) {
+        yieldsToPaxos = yields;
         return this;
     }
 
     Future<ReadAnswer> start() {
         shared.deferred().requestBegan();
-        answer.future().onComplete(ended -> shared.deferred().requestEnded());
+        response.future().onComplete(ended -> shared.deferred().requestEnded());
         for (int i = 0;
                 i < Math.min(required, order.size()) && shared.deferred().isBusy();
                 i++) {
@@ -140,11 +142,11 @@ final class ReadCoordination {
             shared.deferred().markCalled(order.get(i));
         }
         if (order.get(0).equals(settings.self())) {
-            look(Record.SMALL_BYTES);
+            lookUpLocal(Record.SMALL_BYTES);
         } else {
-            ask();
+            contactQuorum();
         }
-        return answer.future();
+        return response.future();
     }
 
     /**
@@ -152,7 +154,7 @@ final class ReadCoordination {
      * monotonic one.
      */
     boolean isOvertakenByRound() {
-        return observer == null && blocking != null && blocking.metPromise();
+        return observer == null && blockingRepair != null && blockingRepair.isKeyReserved();
     }
 
     /**
@@ -160,37 +162,39 @@ final class ReadCoordination {
      * instead.
      */
     boolean needsRepairByMember() {
-        return blocking != null && blocking.isRefused() && !layout.nodes().contains(settings.self());
+        return blockingRepair != null
+                && blockingRepair.isRefused()
+                && !layout.nodes().contains(settings.self());
     }
 
-    private void look(long maxBytes) {
+    private void lookUpLocal(long maxBytes) {
         request.waits().waitFor(Waits.Cause.DISK);
         ports.replicas()
-                .look(request.key(), maxBytes, order.size() > 1, request.deadlineNanos())
+                .lookup(request.key(), maxBytes, order.size() > 1, request.deadlineNanos())
                 // A failed local lookup is ignored here: the local fetch will fail for the same reason, and report it.
-                .onComplete(look -> guarded(() -> looked(look)), failure -> guarded(this::ask));
+                .onComplete(lookup -> guarded(() -> onLocalLookup(lookup)), failure -> guarded(this::contactQuorum));
     }
 
     /** Continues after the local lookup. If the record is large, the read first waits for memory. */
-    private void looked(Replicas.Look look) {
-        own = look;
-        if (isWrittenByRound(look.record()) && yieldsToRounds.getAsBoolean()) {
+    private void onLocalLookup(Replicas.Lookup lookup) {
+        local = lookup;
+        if (isWrittenByRound(lookup.record()) && yieldsToPaxos.getAsBoolean()) {
             decided = true;
-            complete(new ReadAnswer(request.key(), look.record().versioned(), null));
+            complete(new ReadAnswer(request.key(), lookup.record().versioned(), null));
             return;
         }
-        if (look.heldBack() == 0) {
-            ask();
+        if (lookup.omittedBytes() == 0) {
+            contactQuorum();
             return;
         }
-        setAlarm(Long.MAX_VALUE);
-        turn = shared.largeReads().enter(look.heldBack());
-        turn.come().onSuccess(bytes -> {
-            taken = bytes;
-            turn = null;
-            alarm.cancel();
+        scheduleTimer(Long.MAX_VALUE);
+        memoryTicket = shared.largeReads().enqueue(lookup.omittedBytes());
+        memoryTicket.admitted().onSuccess(bytes -> {
+            reservedBytes = bytes;
+            memoryTicket = null;
+            timer.cancel();
             // Load the local record first, so that replicas with the same record need not send theirs.
-            guarded(() -> look(Long.MAX_VALUE));
+            guarded(() -> lookUpLocal(Long.MAX_VALUE));
         });
     }
 
@@ -204,92 +208,94 @@ final class ReadCoordination {
     }
 
     /** Contacts the first R replicas, and starts the timer. */
-    private void ask() {
+    private void contactQuorum() {
         if (decided) {
             return;
         }
         request.waits().waitFor(Waits.Cause.PEER);
-        crowded = shared.deferred().isBusy();
+        coordinatorBusy = shared.deferred().isBusy();
         // Moves are rare and short, so during a move all replicas are contacted rather than the fewest that reach both
         // quorums.
         int first = quorum.isJoint() ? order.size() : required;
         for (int i = 0; i < first && !decided; i++) {
-            askNext();
+            contactNext();
         }
-        if (!answer.future().isComplete()) {
-            setAlarm(patienceMillis());
+        if (!response.future().isComplete()) {
+            scheduleTimer(hedgeDelayMillis());
         }
     }
 
-    private long patienceMillis() {
-        return shared.hedgeDelay().patienceMillis(settings.busy().silenceMillis());
+    private long hedgeDelayMillis() {
+        return shared.hedgeDelay().delayMillis(settings.busy().silenceMillis());
     }
 
-    private void setAlarm(long patienceMillis) {
+    private void scheduleTimer(long hedgeDelayMillis) {
         long remaining = ports.millisUntil(request.deadlineNanos());
-        if (patienceMillis < remaining) {
-            alarm = ports.scheduler().after(patienceMillis, () -> guarded(this::impatient));
+        if (hedgeDelayMillis < remaining) {
+            timer = ports.scheduler().after(hedgeDelayMillis, () -> guarded(this::hedge));
         } else {
-            alarm = ports.scheduler().after(remaining, this::expired);
+            timer = ports.scheduler().after(remaining, this::onTimeout);
         }
     }
 
     /**
      * Hedges the read by asking one more replica for each late response. A late response still counts if it arrives.
      */
-    private void impatient() {
+    private void hedge() {
         if (decided) {
-            setAlarm(Long.MAX_VALUE);
+            scheduleTimer(Long.MAX_VALUE);
             return;
         }
-        List<String> silent = tally.pending();
-        List<String> late = order.subList(judged, asked).stream()
-                .filter(node -> silent.contains(node) && !node.equals(settings.self()))
+        List<String> pending = tally.pending();
+        List<String> late = order.subList(checkedForLateness, contacted).stream()
+                .filter(node -> pending.contains(node) && !node.equals(settings.self()))
                 .toList();
-        judged = asked;
-        late.forEach(shared.hedgeDelay()::late);
-        for (int i = 0; i < late.size() && asked < order.size() && !decided; i++) {
+        checkedForLateness = contacted;
+        late.forEach(shared.hedgeDelay()::recordLate);
+        for (int i = 0; i < late.size() && contacted < order.size() && !decided; i++) {
             ports.listener().hedged(late.get(i));
-            askNext();
+            contactNext();
         }
-        if (!answer.future().isComplete()) {
-            setAlarm(asked == order.size() ? Long.MAX_VALUE : patienceMillis());
+        if (!response.future().isComplete()) {
+            scheduleTimer(contacted == order.size() ? Long.MAX_VALUE : hedgeDelayMillis());
         }
     }
 
     /** Contacts the next replica, if any is left. A busy coordinator defers fetches that only serve read repair. */
-    private void askNext() {
-        if (asked == order.size()) {
+    private void contactNext() {
+        if (contacted == order.size()) {
             return;
         }
-        String node = order.get(asked++);
+        String node = order.get(contacted++);
         outstanding++;
-        if (own.known() && node.equals(settings.self())) {
-            guarded(() -> answered(node, own.record()));
+        if (local.known() && node.equals(settings.self())) {
+            guarded(() -> responded(node, local.record()));
             return;
         }
-        if (crowded && answer.future().succeeded() && observer == null && taken == 0) {
+        if (coordinatorBusy && response.future().succeeded() && observer == null && reservedBytes == 0) {
             ports.listener().deferred(ReplicationListener.Kind.READ);
-            shared.deferred().add(node, shared.hedgeDelay().patienceMillis(0), () -> guarded(() -> fetch(node)));
+            shared.deferred().add(node, shared.hedgeDelay().delayMillis(0), () -> guarded(() -> fetch(node)));
         } else {
-            shared.deferred().send(node);
+            shared.deferred().flush(node);
             fetch(node);
         }
     }
 
     private void fetch(String node) {
-        // The call gets the peer timeout, not the client's deadline: a client's short timeout says nothing about the peer's
+        // The call gets the peer timeout, not the client's deadline: a client's short timeout says nothing about the
+        // peer's
         // health.
-        long since = ports.clock().nanoTime();
-        long until = since + TimeUnit.MILLISECONDS.toNanos(settings.peerTimeoutMillis());
+        long startNanos = ports.clock().nanoTime();
+        long callDeadlineNanos = startNanos + TimeUnit.MILLISECONDS.toNanos(settings.peerTimeoutMillis());
         ports.replicas()
-                .fetch(node, request.key(), own.held(), until)
+                .fetch(node, request.key(), local.held(), callDeadlineNanos)
                 .onComplete(
                         record -> guarded(() -> {
                             if (!node.equals(settings.self())) {
-                                shared.hedgeDelay().answered(node, ports.clock().nanoTime() - since);
+                                shared.hedgeDelay()
+                                        .responded(node, ports.clock().nanoTime() - startNanos);
                             }
-                            answered(node, record);
+                            responded(node, record);
                         }),
                         failure -> guarded(() -> failed(node, failure)));
     }
@@ -302,31 +308,31 @@ final class ReadCoordination {
             step.run();
         } catch (RuntimeException e) {
             decided = true;
-            alarm.cancel();
-            answer.tryFail(e);
+            timer.cancel();
+            response.tryFail(e);
         } finally {
-            leaveOnceAllAnswered();
+            releaseMemoryIfDone();
         }
     }
 
-    private void answered(String node, Record record) {
+    private void responded(String node, Record record) {
         outstanding--;
-        tally.answered(node, record);
+        tally.responded(node, record);
         if (observer != null) {
-            observer.answered(node, record);
+            observer.responded(node, record);
         }
-        if (blocking != null) {
-            blocking.answered(node, record);
-        } else if (!decided && tally.verdict() == Verdict.MET) {
+        if (blockingRepair != null) {
+            blockingRepair.responded(node, record);
+        } else if (!decided && tally.verdict() == Verdict.REACHED) {
             onQuorumReached();
         }
-        repairOnceAllAnswered();
+        repairIfDone();
     }
 
     private void failed(String node, Throwable failure) {
         outstanding--;
         if (node.equals(settings.self())) {
-            ownFailure = failure;
+            localFailure = failure;
         } else {
             lastFailure = failure;
         }
@@ -334,25 +340,25 @@ final class ReadCoordination {
         if (observer != null) {
             observer.failed(node);
         }
-        if (blocking != null) {
-            blocking.failed(node);
+        if (blockingRepair != null) {
+            blockingRepair.failed(node);
         } else if (!decided && tally.verdict() == Verdict.IMPOSSIBLE) {
             fail("Too few replicas answered: " + shortfall());
         } else if (!decided) {
-            askNext();
+            contactNext();
         }
-        repairOnceAllAnswered();
+        repairIfDone();
     }
 
     /**
      * Releases the reserved memory after the last response, because responses that arrive after the deadline are held
      * too.
      */
-    private void leaveOnceAllAnswered() {
-        if (decided && outstanding == 0 && taken > 0) {
-            long bytes = taken;
-            taken = 0;
-            shared.largeReads().leave(bytes);
+    private void releaseMemoryIfDone() {
+        if (decided && outstanding == 0 && reservedBytes > 0) {
+            long bytes = reservedBytes;
+            reservedBytes = 0;
+            shared.largeReads().release(bytes);
         }
     }
 
@@ -361,35 +367,35 @@ final class ReadCoordination {
         decided = true;
         QuorumSpec spec = layout.spec();
         boolean strict = QuorumSpec.isStrict(spec.n(), spec.w(), required);
-        ReadAnswer met = new ReadAnswer(
-                request.key(), tally.merged(), new QuorumResult(spec.n(), required, asked, tally.answeredBy(), strict));
+        ReadAnswer result = new ReadAnswer(
+                request.key(),
+                tally.merged(),
+                new QuorumResult(spec.n(), required, contacted, tally.responders(), strict));
         // Only strict quorums block. Without them a read may go back in time anyway, and must work with fewer than W
         // replicas left.
         if (strict
                 && (settings.repair() == RepairMode.BLOCKING || observer != null)
-                && !settings.needsPaxos(met.versioned())
-                && shared.repair().isWorthwhile(tally.mergedRecord())) {
+                && !settings.needsPaxos(result.versioned())
+                && shared.repair().shouldRepair(tally.mergedRecord())) {
             RepairPlan plan = tally.repairPlan();
 
             Quorum holders = repairQuorum();
-            blocking = new BlockingRepair(
-                    shared.repair().ofRead(request.deadlineNanos(), beganMillis),
-                    plan,
-                    holders,
-                    settings.policy());
-            tally.failedNodes().forEach(blocking::failed);
-            blocking.start().onComplete(held -> complete(met), failure -> {
+            blockingRepair = new BlockingRepair(
+                    shared.repair().forRead(request.deadlineNanos(), beganMillis), plan, holders, settings.policy());
+            tally.failedNodes().forEach(blockingRepair::failed);
+            blockingRepair.start().onComplete(held -> complete(result), failure -> {
                 lastFailure = failure;
-                fail("The read failed because read repair could not update enough replicas (" + holders.required() + " required)");
+                fail("The read failed because read repair could not update enough replicas (" + holders.required()
+                        + " required)");
             });
         } else {
-            complete(met);
+            complete(result);
         }
         // Count one extra call, so that immediate responses do not start the repair before all replicas have been
         // contacted.
         outstanding++;
-        while (asked < order.size()) {
-            askNext();
+        while (contacted < order.size()) {
+            contactNext();
         }
         outstanding--;
     }
@@ -401,59 +407,60 @@ final class ReadCoordination {
             List<String> nextReplicas = quorum.next().replicas();
             next = new Quorum(nextReplicas, Math.min(layout.next().spec().w(), nextReplicas.size()));
         }
-        return new Quorum(quorum.replicas(), Math.min(layout.spec().w(), quorum.replicas().size()), next);
+        return new Quorum(
+                quorum.replicas(), Math.min(layout.spec().w(), quorum.replicas().size()), next);
     }
 
-    private void repairOnceAllAnswered() {
-        if (!decided || outstanding > 0 || repaired) {
+    private void repairIfDone() {
+        if (!decided || outstanding > 0 || repairChecked) {
             return;
         }
-        repaired = true;
-        if (!tally.hasStale() || !shared.repair().isWorthwhile(tally.mergedRecord())) {
+        repairChecked = true;
+        if (!tally.hasStale() || !shared.repair().shouldRepair(tally.mergedRecord())) {
             return;
         }
         RepairPlan plan = tally.repairPlan();
-        if (blocking == null || !blocking.coversAll(plan)) {
-            shared.repair().ofRead(request.deadlineNanos(), beganMillis).run(plan);
+        if (blockingRepair == null || !blockingRepair.coversAll(plan)) {
+            shared.repair().forRead(request.deadlineNanos(), beganMillis).run(plan);
         }
     }
 
-    private void complete(ReadAnswer met) {
-        alarm.cancel();
-        answer.tryComplete(met);
+    private void complete(ReadAnswer result) {
+        timer.cancel();
+        response.tryComplete(result);
     }
 
-    private void expired() {
-        if (turn != null) {
+    private void onTimeout() {
+        if (memoryTicket != null) {
             decided = true;
-            shared.largeReads().forget(turn);
-            answer.tryFail(LargeReads.tooLate(own.heldBack()));
+            shared.largeReads().cancel(memoryTicket);
+            response.tryFail(LargeReads.timeoutFailure(local.omittedBytes()));
             return;
         }
         fail("Timed out waiting for replicas to answer: " + shortfall());
     }
 
     private String shortfall() {
-        List<String> answeredBy = tally.answeredBy();
+        List<String> responders = tally.responders();
         if (quorum.isJoint()) {
-            return quorum.shortfall(answeredBy);
+            return quorum.shortfall(responders);
         }
-        return "needed " + required + ", got " + answeredBy.size()
-                + (answeredBy.isEmpty() ? "" : " (" + String.join(", ", answeredBy) + ")");
+        return "needed " + required + ", got " + responders.size()
+                + (responders.isEmpty() ? "" : " (" + String.join(", ", responders) + ")");
     }
 
     private void fail(String reason) {
         decided = true;
-        alarm.cancel();
-        if (answer.future().isComplete()) {
+        timer.cancel();
+        if (response.future().isComplete()) {
             return;
         }
-        List<String> answeredBy = tally.answeredBy();
-        answer.tryFail(new KvorumException(
+        List<String> responders = tally.responders();
+        response.tryFail(new KvorumException(
                 FailureCode.READ_QUORUM_UNAVAILABLE,
                 reason
-                        + (ownFailure == null ? "" : ". " + ownFailure.getMessage())
+                        + (localFailure == null ? "" : ". " + localFailure.getMessage())
                         + (lastFailure == null ? "" : ". Last error: " + lastFailure.getMessage()),
-                Map.of("required", required, "answered", answeredBy.size())));
+                Map.of("required", required, "answered", responders.size())));
     }
 }

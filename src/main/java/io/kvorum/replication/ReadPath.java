@@ -52,29 +52,29 @@ final class ReadPath {
 
     Future<ReadAnswer> read(ReadRequest request) {
         if (request.isLinearizable()) {
-            return readInRounds(request);
+            return readLinearizably(request);
         }
-        return paxos.isBeingReadAsReserved(request.key()) && isMetByMajority(request.r())
+        return paxos.isBeingReadAsReserved(request.key()) && isAtMostMajority(request.r())
                 ? readReserved(request)
                 : readFromReplicas(request, true, null);
     }
 
-    private boolean isMetByMajority(QuorumLevel r) {
-        Layout inForce = layout.get();
-        inForce.requirePossible(r);
-        return Layout.required(r, QuorumSpec::r).applyAsInt(inForce.spec())
-                <= inForce.spec().majority();
+    private boolean isAtMostMajority(QuorumLevel r) {
+        Layout currentLayout = layout.get();
+        currentLayout.requirePossible(r);
+        return Layout.required(r, QuorumSpec::r).applyAsInt(currentLayout.spec())
+                <= currentLayout.spec().majority();
     }
 
-    private Future<ReadAnswer> readInRounds(ReadRequest request) {
+    private Future<ReadAnswer> readLinearizably(ReadRequest request) {
         paxos.requirePossible();
-        checks.requireTime(request.deadlineNanos());
+        checks.requireTimeLeft(request.deadlineNanos());
         request.waits().waitFor(Waits.Cause.ROUND);
         return paxos.read(request.key(), request.deadlineNanos());
     }
 
     private Future<ReadAnswer> readReserved(ReadRequest request) {
-        checks.requireTime(request.deadlineNanos());
+        checks.requireTimeLeft(request.deadlineNanos());
         request.waits().waitFor(Waits.Cause.ROUND);
         return paxos.readReserved(request.key(), request.deadlineNanos());
     }
@@ -98,40 +98,41 @@ final class ReadPath {
     /**
      * Does a quorum read, and retries it if the key's replicas change meanwhile.
      *
-     * @param heedsPromises whether a key that turns out to be reserved is read linearizably
+     * @param usesPaxosIfReserved whether a key that turns out to be reserved is read linearizably
      * @param observer null except for a monotonic read
      */
-    private Future<ReadAnswer> readFromReplicas(ReadRequest request, boolean heedsPromises, ReplicaObserver observer) {
+    private Future<ReadAnswer> readFromReplicas(
+            ReadRequest request, boolean usesPaxosIfReserved, ReplicaObserver observer) {
         Layout asOf = layout.get();
         asOf.requirePossible(request.r());
         ToIntFunction<QuorumSpec> required =
                 observer == null ? Layout.required(request.r(), QuorumSpec::r) : QuorumSpec::monotonicR;
-        Quorum quorum = RequestChecks.quorum(asOf, request.key(), required, FailureCode.READ_QUORUM_UNAVAILABLE);
-        checks.requireTime(request.deadlineNanos());
+        Quorum quorum = RequestChecks.requireQuorum(asOf, request.key(), required, FailureCode.READ_QUORUM_UNAVAILABLE);
+        checks.requireTimeLeft(request.deadlineNanos());
         List<String> order = contactOrder(quorum.nodes(), reads.hedgeDelay());
         ReadCoordination read = new ReadCoordination(request, order, quorum, asOf, settings, ports, reads)
                 .monotonic(observer)
-                .yieldingToRounds(() -> heedsPromises && observer == null && canSkipReplicas(request, quorum));
+                .yieldingToPaxos(() -> usesPaxosIfReserved && observer == null && canSkipReplicas(request, quorum));
         return read.start().transform(result -> {
             if (result.failed() && read.isOvertakenByRound() && !ports.isOver(request.deadlineNanos())) {
                 return readReserved(request);
             }
             if (result.failed() && checks.mayRetry(asOf, request.deadlineNanos())) {
-                return readFromReplicas(request, heedsPromises, observer);
+                return readFromReplicas(request, usesPaxosIfReserved, observer);
             }
             if (result.failed()) {
                 return read.needsRepairByMember()
                         ? repairByMember(request, quorum, result.cause())
-                                .compose(repaired -> readFromReplicas(request, heedsPromises, observer))
+                                .compose(repaired -> readFromReplicas(request, usesPaxosIfReserved, observer))
                         : Future.failedFuture(result.cause());
             }
             ReadAnswer answer = result.result();
-            if (heedsPromises && settings.needsPaxos(answer.versioned())) {
+            if (usesPaxosIfReserved && settings.needsPaxos(answer.versioned())) {
                 return readReserved(request);
             }
             // The nodes that responded may no longer be replicas, in which case newer writes have gone to other nodes.
             return layout.get().hasMoved(request.key(), asOf)
-                    ? readFromReplicas(request, heedsPromises, observer)
+                    ? readFromReplicas(request, usesPaxosIfReserved, observer)
                     : Future.succeededFuture(answer.shownAt(ports.clock().wallMillis()));
         });
     }
@@ -146,7 +147,7 @@ final class ReadPath {
                 return false;
             }
         }
-        return isMetByMajority(request.r());
+        return isAtMostMajority(request.r());
     }
 
     /**
@@ -166,7 +167,7 @@ final class ReadPath {
     }
 
     Future<ListAnswer> list(ListRequest request) {
-        checks.requireTime(request.deadlineNanos());
+        checks.requireTimeLeft(request.deadlineNanos());
         layout.get().requirePossible(request.options().get(RequestFields.R));
         return new ListCoordination(
                         request,

@@ -13,7 +13,7 @@ public final class ReadRepair {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
 
-    /** Whether the read is so old that its record could resurrect a purged key; see {@link #ofRead}. */
+    /** Whether the read is so old that its record could resurrect a purged key; see {@link #forRead}. */
     private final BooleanSupplier isTooLate;
 
     public ReadRepair(ReplicationSettings settings, ReplicationPorts ports) {
@@ -33,7 +33,7 @@ public final class ReadRepair {
      * @param beganMillis {@link io.kvorum.port.Clock#machineMillis} when the read began. The monotonic clock can stand
      *     still while a machine is suspended
      */
-    public ReadRepair ofRead(long deadlineNanos, long beganMillis) {
+    public ReadRepair forRead(long deadlineNanos, long beganMillis) {
         Retention retention = settings.retention();
         long graceMillis = retention.underWayMillis() / 2;
         long lastNanos = deadlineNanos + TimeUnit.MILLISECONDS.toNanos(graceMillis);
@@ -51,7 +51,7 @@ public final class ReadRepair {
      * Whether replicas that lack this merged record should get it. Once a record is no longer needed, some replicas
      * have purged it and the others will.
      */
-    public boolean isWorthwhile(Record mergedOrNull) {
+    public boolean shouldRepair(Record mergedOrNull) {
         return mergedOrNull != null
                 && !settings.retention().isPurgeable(mergedOrNull, ports.clock().wallMillis());
     }
@@ -72,8 +72,8 @@ public final class ReadRepair {
             return Future.failedFuture(
                     new KvorumException(FailureCode.DEADLINE_EXPIRED, "The read is too old to repair a replica"));
         }
-        long until = ports.nanosIn(settings.peerTimeoutMillis());
-        return ports.replicas().copy(node, merged, until).onComplete(done -> {
+        long callDeadlineNanos = ports.nanosIn(settings.peerTimeoutMillis());
+        return ports.replicas().copy(node, merged, callDeadlineNanos).onComplete(done -> {
             if (done.succeeded()) {
                 ports.listener().repaired(node);
             } else {

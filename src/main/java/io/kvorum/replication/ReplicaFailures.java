@@ -9,7 +9,7 @@ public final class ReplicaFailures {
     private ReplicaFailures() {}
 
     /** Whether the same call may succeed later. It cannot if the replica refused the record itself. */
-    public static boolean mayPass(Throwable failure) {
+    public static boolean isTransient(Throwable failure) {
         return !(failure instanceof KvorumException known)
                 || known.code().retryable()
                 || known.code().outcome() == Outcome.UNKNOWN;
@@ -19,8 +19,8 @@ public final class ReplicaFailures {
      * Whether to keep a hint for the replica. Clock skew qualifies, because a clock that is behind will advance or be
      * corrected.
      */
-    public static boolean isForLater(Throwable failure) {
-        return mayPass(failure) || is(failure, FailureCode.CLOCK_SKEW);
+    public static boolean needsHint(Throwable failure) {
+        return isTransient(failure) || is(failure, FailureCode.CLOCK_SKEW);
     }
 
     /**
@@ -35,7 +35,7 @@ public final class ReplicaFailures {
      * Whether the request may go to another replica without the risk of applying it twice. A missing quorum qualifies,
      * because one replica may be cut off while the others can still reach each other.
      */
-    public static boolean isForAnother(Throwable failure) {
+    public static boolean allowsFailover(Throwable failure) {
         return failure instanceof KvorumException known
                 && known.code().outcome() == Outcome.NOT_APPLIED
                 && known.code().retryable()

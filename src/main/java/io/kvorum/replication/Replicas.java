@@ -34,17 +34,17 @@ public interface Replicas {
      * @param held the caller's record of the key, so that a node with the same record need not send it; null to always
      *     have the record sent
      */
-    Future<Record> fetch(String node, String key, Held held, long deadlineNanos);
+    Future<Record> fetch(String node, String key, DigestedRecord held, long deadlineNanos);
 
     /**
      * Looks up the local record of a key before other replicas are asked, which tells a read what it will need.
      *
      * @param maxBytes a record with a longer encoding is not returned
-     * @param digested whether to compute a digest, by which other nodes can confirm that they hold the same record
+     * @param withDigest whether to compute a digest, by which other nodes can confirm that they hold the same record
      * @return the result, which an implementation may always leave unknown
      */
-    default Future<Look> look(String key, long maxBytes, boolean digested, long deadlineNanos) {
-        return Future.succeededFuture(Look.UNKNOWN);
+    default Future<Lookup> lookup(String key, long maxBytes, boolean withDigest, long deadlineNanos) {
+        return Future.succeededFuture(Lookup.UNKNOWN);
     }
 
     /**
@@ -53,20 +53,20 @@ public interface Replicas {
      * @param known whether the local state is known, in which case it counts as this node's response
      * @param record the local record; null if the node does not know the key
      * @param digest the record's digest; null if there is no record or no digest was requested
-     * @param heldBack the record's encoded length if it was too long to be returned, otherwise 0
+     * @param omittedBytes the record's encoded length if it was too long to be returned, otherwise 0
      */
-    record Look(boolean known, Record record, RecordDigest digest, long heldBack) {
-        public static final Look UNKNOWN = new Look(false, null, null, 0);
+    record Lookup(boolean known, Record record, RecordDigest digest, long omittedBytes) {
+        public static final Lookup UNKNOWN = new Lookup(false, null, null, 0);
 
         /** The record and digest to compare with other nodes; null if there is no digest. */
-        public Held held() {
-            return digest == null ? null : new Held(record, digest);
+        public DigestedRecord held() {
+            return digest == null ? null : new DigestedRecord(record, digest);
         }
     }
 
     /** A record with its digest, by which another node can confirm that it holds the same record. */
-    record Held(Record record, RecordDigest digest) {
-        public Held {
+    record DigestedRecord(Record record, RecordDigest digest) {
+        public DigestedRecord {
             Objects.requireNonNull(record, "record");
             Objects.requireNonNull(digest, "digest");
         }

@@ -19,7 +19,7 @@ final class RequestChecks {
         this.layout = layout;
     }
 
-    static Quorum quorum(Layout asOf, String key, ToIntFunction<QuorumSpec> needed, FailureCode code) {
+    static Quorum requireQuorum(Layout asOf, String key, ToIntFunction<QuorumSpec> needed, FailureCode code) {
         Quorum quorum = asOf.quorum(key, needed);
         List<String> replicas = quorum.replicas();
         int required = quorum.required();
@@ -34,7 +34,7 @@ final class RequestChecks {
         return quorum;
     }
 
-    void requireTime(long deadlineNanos) {
+    void requireTimeLeft(long deadlineNanos) {
         if (ports.isOver(deadlineNanos)) {
             throw new KvorumException(
                     FailureCode.DEADLINE_EXPIRED, "The request timed out before this node began processing it");

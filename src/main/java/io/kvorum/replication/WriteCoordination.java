@@ -31,26 +31,27 @@ final class WriteCoordination {
 
     /** All nodes that get the write, including this one. During a move they span both layouts. */
     private final List<String> replicas;
+
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final Hints hints;
-    private final WriteFanOut copies;
+    private final WriteFanOut fanOut;
     private final WriteTally tally;
     private final int required;
     private final Quorum quorum;
     private final QuorumSpec spec;
 
     /** The client's response. Replica results that arrive after it has completed can still add hints. */
-    private final Promise<WriteAnswer> answer = Promise.promise();
+    private final Promise<WriteAnswer> response = Promise.promise();
 
     /** The timer that fails the write at its deadline. It starts once the write has been minted. */
-    private Scheduler.Cancellable deadline = () -> {};
+    private Scheduler.Cancellable deadlineTimer = () -> {};
 
     /** The replicas that missed the write and have no hint yet; see {@link #addHints}. */
     private final List<String> missedBy = new ArrayList<>(0);
 
     /** The replicas whose copies were deferred. */
-    private List<String> spare = List.of();
+    private List<String> deferrable = List.of();
 
     /** The write as the local storage created it; null until then. Nothing is sent before it is set. */
     private Minted minted;
@@ -59,7 +60,7 @@ final class WriteCoordination {
     private boolean maybeApplied;
 
     /** Whether a replica refused the write because the key has a Paxos promise. Implies {@link #maybeApplied}. */
-    private boolean reserved;
+    private boolean keyReserved;
 
     /** The most recent failure of a replica, if any. Once it is set, no further copies are deferred. */
     private KvorumException lastFailure;
@@ -71,7 +72,7 @@ final class WriteCoordination {
             ReplicationSettings settings,
             ReplicationPorts ports,
             Hints hints,
-            WriteFanOut copies) {
+            WriteFanOut fanOut) {
         this.request = request;
         this.replicas = quorum.nodes();
         this.required = quorum.required();
@@ -80,16 +81,16 @@ final class WriteCoordination {
         this.settings = settings;
         this.ports = ports;
         this.hints = hints;
-        this.copies = copies;
+        this.fanOut = fanOut;
         this.tally = new WriteTally(quorum);
     }
 
     Future<WriteAnswer> start() {
         request.waits().waitFor(Waits.Cause.DISK);
         Future<Minted> minting = ports.replicas().mint(request);
-        copies.count(answer.future());
-        minting.onComplete(this::fanOut, answer::tryFail);
-        return answer.future();
+        fanOut.trackInFlight(response.future());
+        minting.onComplete(this::sendToReplicas, response::tryFail);
+        return response.future();
     }
 
     /**
@@ -97,15 +98,15 @@ final class WriteCoordination {
      * otherwise empty. Paxos never completes a TTL change, because that would restore the value that the change read.
      */
     Optional<Sibling> leftToPaxos() {
-        return reserved && !request.isRewrite()
+        return keyReserved && !request.isRewrite()
                 ? Optional.ofNullable(minted.record().versioned().last())
                 : Optional.empty();
     }
 
-    private void fanOut(Minted written) {
+    private void sendToReplicas(Minted written) {
         minted = written;
-        deadline = ports.scheduler().after(ports.millisUntil(request.deadlineNanos()), this::expired);
-        spare = copies.spare(quorum);
+        deadlineTimer = ports.scheduler().after(ports.millisUntil(request.deadlineNanos()), this::onTimeout);
+        deferrable = fanOut.chooseDeferrable(quorum);
         for (String node : replicas) {
             if (node.equals(settings.self())) {
                 written.durable()
@@ -114,7 +115,7 @@ final class WriteCoordination {
                             if (done.succeeded()) {
                                 onAck(node);
                             } else {
-                                maybeApplied |= mayTravelWithOthers();
+                                maybeApplied |= maySpreadWithLaterWrite();
                                 onFailure(node, done.cause());
                             }
                         }));
@@ -129,24 +130,24 @@ final class WriteCoordination {
      * state that is not on disk yet, and its record holds all siblings. Under last-write-wins, the record holds only
      * the later write.
      */
-    private boolean mayTravelWithOthers() {
+    private boolean maySpreadWithLaterWrite() {
         return settings.policy() == ConflictPolicy.SIBLINGS && replicas.size() > 1;
     }
 
     private void send(String node) {
         // The call gets the peer timeout, not the client's deadline: the replica needs the write even if the client is
         // gone.
-        long until = ports.nanosIn(settings.peerTimeoutMillis());
-        if (lastFailure == null && spare.contains(node)) {
-            copies.defer(node, request.deadlineNanos(), () -> guarded(() -> store(node, until)));
+        long callDeadlineNanos = ports.nanosIn(settings.peerTimeoutMillis());
+        if (lastFailure == null && deferrable.contains(node)) {
+            fanOut.defer(node, request.deadlineNanos(), () -> guarded(() -> store(node, callDeadlineNanos)));
         } else {
-            copies.send(node, () -> store(node, until));
+            fanOut.send(node, () -> store(node, callDeadlineNanos));
         }
     }
 
-    private Future<Void> store(String node, long until) {
+    private Future<Void> store(String node, long callDeadlineNanos) {
         return ports.replicas()
-                .store(node, minted.record(), until)
+                .store(node, minted.record(), callDeadlineNanos)
                 .onComplete(stored -> guarded(() -> onAck(node)), failure -> guarded(() -> onFailure(node, failure)));
     }
 
@@ -157,7 +158,7 @@ final class WriteCoordination {
 
     /** Counts a replica's failure. If the local disk was full, this node gets a hint like any other replica. */
     private void onFailure(String node, Throwable failure) {
-        if (ReplicaFailures.isForLater(failure)) {
+        if (ReplicaFailures.needsHint(failure)) {
             missedBy.add(node);
         }
         tally.failed(node);
@@ -165,10 +166,10 @@ final class WriteCoordination {
                 ? known
                 : new KvorumException(FailureCode.OUTCOME_UNKNOWN, String.valueOf(failure));
         // A replica with a promise for the key may keep the record, although it does not acknowledge the write.
-        reserved |= ReplicaFailures.isReserved(failure);
-        maybeApplied |= reserved || lastFailure.code().outcome() == Outcome.UNKNOWN;
+        keyReserved |= ReplicaFailures.isReserved(failure);
+        maybeApplied |= keyReserved || lastFailure.code().outcome() == Outcome.UNKNOWN;
         decide();
-        copies.hurry(spare);
+        fanOut.flushDeferred(deferrable);
     }
 
     /**
@@ -178,8 +179,8 @@ final class WriteCoordination {
         try {
             step.run();
         } catch (RuntimeException e) {
-            deadline.cancel();
-            answer.tryFail(e);
+            deadlineTimer.cancel();
+            response.tryFail(e);
         }
     }
 
@@ -189,8 +190,8 @@ final class WriteCoordination {
             addHints();
         }
         Verdict verdict = tally.verdict();
-        if (verdict == Verdict.MET) {
-            met();
+        if (verdict == Verdict.REACHED) {
+            onQuorumReached();
         } else if (verdict == Verdict.IMPOSSIBLE) {
             fail("Too few replicas acknowledged the write");
         }
@@ -207,10 +208,10 @@ final class WriteCoordination {
         missedBy.clear();
     }
 
-    private void met() {
-        deadline.cancel();
-        if (!answer.future().isComplete()) {
-            answer.tryComplete(answer());
+    private void onQuorumReached() {
+        deadlineTimer.cancel();
+        if (!response.future().isComplete()) {
+            response.tryComplete(currentResult());
         }
     }
 
@@ -219,7 +220,7 @@ final class WriteCoordination {
     }
 
     /** The write as it was minted, with the acknowledgements so far. */
-    WriteAnswer answer() {
+    WriteAnswer currentResult() {
         QuorumResult quorumResult = new QuorumResult(
                 spec.n(),
                 required,
@@ -229,33 +230,33 @@ final class WriteCoordination {
         return new WriteAnswer(request.key(), minted.record().versioned(), minted.timestamp(), quorumResult);
     }
 
-    private void expired() {
+    private void onTimeout() {
         fail("Timed out waiting for replicas to acknowledge the write");
     }
 
     /** Fails the write: definitely if no replica can have it, and otherwise with an unknown outcome. */
     private void fail(String reason) {
-        deadline.cancel();
-        if (answer.future().isComplete()) {
+        deadlineTimer.cancel();
+        if (response.future().isComplete()) {
             return;
         }
         List<String> acked = tally.ackedBy();
-        boolean nowhere = acked.isEmpty() && tally.pending().isEmpty() && !maybeApplied;
-        if (nowhere && replicas.size() == 1) {
-            answer.tryFail(lastFailure);
+        boolean appliedNowhere = acked.isEmpty() && tally.pending().isEmpty() && !maybeApplied;
+        if (appliedNowhere && replicas.size() == 1) {
+            response.tryFail(lastFailure);
             return;
         }
-        answer.tryFail(new KvorumException(
-                nowhere ? FailureCode.WRITE_QUORUM_UNAVAILABLE : FailureCode.OUTCOME_UNKNOWN,
+        response.tryFail(new KvorumException(
+                appliedNowhere ? FailureCode.WRITE_QUORUM_UNAVAILABLE : FailureCode.OUTCOME_UNKNOWN,
                 reason + ": "
                         + (quorum.isJoint() ? quorum.shortfall(acked) : "needed " + required + ", got " + acked.size())
-                        + naming(". The write failed on ", tally.failedNodes())
-                        + naming(". No response yet from ", tally.pending())
+                        + describeNodes(". The write failed on ", tally.failedNodes())
+                        + describeNodes(". No response yet from ", tally.pending())
                         + (lastFailure == null ? "" : ". Last error: " + lastFailure.getMessage()),
                 Map.of("required", required, "acked", acked.size(), "ackedBy", acked)));
     }
 
-    private static String naming(String lead, List<String> nodes) {
+    private static String describeNodes(String lead, List<String> nodes) {
         return nodes.isEmpty() ? "" : lead + ListFormat.format(nodes);
     }
 }

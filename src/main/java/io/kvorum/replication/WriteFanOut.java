@@ -21,7 +21,7 @@ final class WriteFanOut {
      * A write does not rely on a peer that is slower than another by more than this factor, such as a peer in a distant
      * zone.
      */
-    private static final int SLOW = 2;
+    private static final int SLOW_FACTOR = 2;
 
     /** Each sample moves a peer's smoothed time by an eighth of the difference. */
     private static final int SMOOTHING = 8;
@@ -31,7 +31,7 @@ final class WriteFanOut {
     private final DeferredCalls deferred;
 
     /** The peers whose next copy will be timed, because it is the first of a call. */
-    private final Set<String> untimed = new HashSet<>();
+    private final Set<String> toSample = new HashSet<>();
 
     /** How long each peer usually takes to store a copy. */
     private final Map<String, Long> smoothedNanos = new HashMap<>();
@@ -43,53 +43,53 @@ final class WriteFanOut {
     }
 
     /** Counts a write as in flight until it completes. */
-    void count(Future<?> answer) {
+    void trackInFlight(Future<?> write) {
         deferred.requestBegan();
-        answer.onComplete(ended -> deferred.requestEnded());
+        write.onComplete(ended -> deferred.requestEnded());
     }
 
     /**
      * Chooses the peers to call at once and marks them as called. Returns the other peers, whose copies may be
      * deferred. With W=1 none may be, because an acknowledged write would then stay on a single disk for longer.
      */
-    List<String> spare(Quorum quorum) {
+    List<String> chooseDeferrable(Quorum quorum) {
         if (!deferred.isBusy() || quorum.isJoint() || quorum.required() < 2) {
             return List.of();
         }
-        List<String> spare = new ArrayList<>(quorum.replicas());
-        int missing = quorum.required() - (spare.remove(self) ? 1 : 0);
-        while (!spare.isEmpty()) {
-            deferred.prefer(spare, 0);
-            if (missing <= 0 && !deferred.isCalled(spare.get(0))) {
+        List<String> deferrable = new ArrayList<>(quorum.replicas());
+        int missing = quorum.required() - (deferrable.remove(self) ? 1 : 0);
+        while (!deferrable.isEmpty()) {
+            deferred.prefer(deferrable, 0);
+            if (missing <= 0 && !deferred.isCalled(deferrable.get(0))) {
                 break;
             }
-            String next = spare.remove(0);
+            String next = deferrable.remove(0);
             if (deferred.markCalled(next)) {
-                untimed.add(next);
+                toSample.add(next);
             }
-            missing -= isUnreliable(next, spare) ? 0 : 1;
+            missing -= isUnreliable(next, deferrable) ? 0 : 1;
         }
-        return spare;
+        return deferrable;
     }
 
     private boolean isUnreliable(String node, List<String> others) {
         for (String other : others) {
-            if (usualNanos(node) > SLOW * usualNanos(other)) {
+            if (latencyNanos(node) > SLOW_FACTOR * latencyNanos(other)) {
                 return true;
             }
         }
         return !ports.replicas().isUp(node) || ports.replicas().suspects(node);
     }
 
-    private long usualNanos(String node) {
+    private long latencyNanos(String node) {
         return smoothedNanos.getOrDefault(node, 0L);
     }
 
     /** Sends a copy now, after the deferred copies for the same peer. */
     void send(String node, Supplier<Future<Void>> copy) {
-        deferred.send(node);
+        deferred.flush(node);
         Future<Void> stored = copy.get();
-        if (untimed.remove(node)) {
+        if (toSample.remove(node)) {
             long since = ports.clock().nanoTime();
             stored.onSuccess(done -> smoothedNanos.merge(
                     node, ports.clock().nanoTime() - since, (usual, took) -> usual + (took - usual) / SMOOTHING));
@@ -98,18 +98,18 @@ final class WriteFanOut {
 
     /** Defers a copy, unless its peer would then have too little time to replace one that stalls. */
     void defer(String node, long deadlineNanos, Runnable copy) {
-        long patienceMillis = TimeUnit.NANOSECONDS.toMillis(SLOW * usualNanos(node));
-        if (ports.millisUntil(deadlineNanos) < 2 * patienceMillis) {
-            deferred.send(node);
+        long lateAfterMillis = TimeUnit.NANOSECONDS.toMillis(SLOW_FACTOR * latencyNanos(node));
+        if (ports.millisUntil(deadlineNanos) < 2 * lateAfterMillis) {
+            deferred.flush(node);
             copy.run();
         } else {
             ports.listener().deferred(ReplicationListener.Kind.WRITE);
-            deferred.add(node, patienceMillis, copy);
+            deferred.add(node, lateAfterMillis, copy);
         }
     }
 
     /** Sends the deferred copies for these peers, because a quorum needs one of them after all. */
-    void hurry(List<String> nodes) {
-        nodes.forEach(deferred::send);
+    void flushDeferred(List<String> nodes) {
+        nodes.forEach(deferred::flush);
     }
 }

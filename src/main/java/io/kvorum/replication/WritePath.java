@@ -43,9 +43,9 @@ final class WritePath {
     private final RequestChecks checks;
     private final Hints hints;
     private final ReadPath reads;
-    private final WriteFanOut copies;
+    private final WriteFanOut fanOut;
     private final Forwarder forwarder;
-    private final PlainRepeat repeats;
+    private final PlainWriteRetry retries;
     private final QuotaCheck quota;
 
     WritePath(
@@ -64,9 +64,9 @@ final class WritePath {
         this.hints = hints;
         this.reads = reads;
         this.forwarder = forwarder;
-        this.repeats = new PlainRepeat(settings, ports);
+        this.retries = new PlainWriteRetry(settings, ports);
         this.quota = new QuotaCheck(settings, ports, reads, layout);
-        this.copies = new WriteFanOut(settings, ports);
+        this.fanOut = new WriteFanOut(settings, ports);
     }
 
     /** Starts a write. If the client's timestamp is slightly ahead, first waits for the cluster's clock to catch up. */
@@ -110,17 +110,17 @@ final class WritePath {
      *   <li>Any other write is forwarded too if this node is not a replica.
      *   <li>{@code ttl=keep} under siblings reads the expiry first.
      *   <li>An expiry change reads the value first, and is proposed if the key turns out to be reserved.
-     *   <li>A retry of a plain write first stores a barrier on a majority ({@link PlainRepeat}).
+     *   <li>A retry of a plain write first stores a barrier on a majority ({@link PlainWriteRetry}).
      *   <li>A plain put or delete goes to the replicas. Under siblings, a delete without a context reads first.
      * </ol>
      */
     private Future<WriteAnswer> route(WriteRequest request) {
         Layout asOf = layout.get();
         asOf.requirePossible(request.w());
-        Quorum quorum = RequestChecks.quorum(
+        Quorum quorum = RequestChecks.requireQuorum(
                 asOf, request.key(), Layout.required(request.w(), QuorumSpec::w), FailureCode.WRITE_QUORUM_UNAVAILABLE);
         PreferenceList replicas = new PreferenceList(quorum.replicas());
-        checks.requireTime(request.deadlineNanos());
+        checks.requireTimeLeft(request.deadlineNanos());
         if (request.needsPaxos() || (request.keepsExpiry() && settings.policy() == ConflictPolicy.LWW)) {
             paxos.requirePossible();
             boolean forwards = !replicas.contains(settings.self())
@@ -133,27 +133,28 @@ final class WritePath {
         }
         requireReachable(quorum);
         if (request.keepsExpiry()) {
-            return seen(request).compose(seen -> toReplicas(request.expiringWith(seen.versioned()), quorum, asOf));
+            return readCurrent(request)
+                    .compose(current -> replicate(request.withExpiryOf(current.versioned()), quorum, asOf));
         }
         if (request.changesExpiry()) {
-            return seen(request)
-                    .compose(seen -> settings.needsPaxos(seen.versioned())
+            return readCurrent(request)
+                    .compose(current -> settings.needsPaxos(current.versioned())
                             ? paxos.write(request, replicas)
-                            : toReplicas(repeating(inWindow(request), seen), quorum, asOf));
+                            : replicate(withCurrentValue(requireOpenWindow(request), current), quorum, asOf));
         }
-        if (request.timestamps().isExact()) {
-            return repeat(request, replicas, asOf);
+        if (request.timestampWindow().isExact()) {
+            return retry(request, replicas, asOf);
         }
         return settings.policy() == ConflictPolicy.SIBLINGS && request.isBlindDelete()
-                ? readFirst(request).compose(delete -> toReplicas(delete, quorum, asOf))
-                : toReplicas(request, quorum, asOf);
+                ? withCurrentContext(request).compose(delete -> replicate(delete, quorum, asOf))
+                : replicate(request, quorum, asOf);
     }
 
     /**
      * Returns the expiry change, or throws if its timestamp window has closed. The change keeps the value's old
      * timestamp, so the window is checked against this node's clock instead.
      */
-    private WriteRequest inWindow(WriteRequest change) {
+    private WriteRequest requireOpenWindow(WriteRequest change) {
         Window window = change.options().get(RequestFields.WINDOW);
         if (window != null) {
             window.requireOpenAt(HybridTimestamp.ofMillis(ports.clock().fastestMillis()));
@@ -165,30 +166,31 @@ final class WritePath {
      * Runs a retry of a plain write, with W raised to at least a majority. An earlier attempt may still turn into a
      * Paxos round, which must see the retry and abort.
      */
-    private Future<WriteAnswer> repeat(WriteRequest asked, PreferenceList replicas, Layout asOf) {
-        boolean isBelowMajority = Layout.required(asked.w(), QuorumSpec::w).applyAsInt(asOf.spec())
+    private Future<WriteAnswer> retry(WriteRequest original, PreferenceList replicas, Layout asOf) {
+        boolean isBelowMajority = Layout.required(original.w(), QuorumSpec::w).applyAsInt(asOf.spec())
                 < asOf.spec().majority();
-        WriteRequest request =
-                isBelowMajority ? asked.withOptions(asked.options().with(RequestFields.W, QuorumLevel.QUORUM)) : asked;
-        return repeats.prepare(request, asOf).transform(result -> {
+        WriteRequest request = isBelowMajority
+                ? original.withOptions(original.options().with(RequestFields.W, QuorumLevel.QUORUM))
+                : original;
+        return retries.prepare(request, asOf).transform(result -> {
             if (result.failed() && ReplicaFailures.isReserved(result.cause())) {
                 return paxos.write(request, replicas);
             }
             if (layout.get().hasMoved(request.key(), asOf)) {
-                return route(asked);
+                return route(original);
             }
             if (result.failed()) {
                 return Future.failedFuture(result.cause());
             }
             WriteRequest prepared = result.result();
             Quorum quorum = asOf.quorum(request.key(), Layout.required(request.w(), QuorumSpec::w));
-            return toReplicas(prepared, quorum, asOf).map(met -> repeats.answer(prepared, met));
+            return replicate(prepared, quorum, asOf).map(acknowledged -> retries.toResponse(prepared, acknowledged));
         });
     }
 
     /** Completes a write through Paxos, after a replica has refused it because the key is reserved. */
     private Future<WriteAnswer> finishByPaxos(WriteRequest request, Sibling sent) {
-        return PlainRepeat.isReplacedBy(request, sent)
+        return PlainWriteRetry.isReplacedBy(request, sent)
                 ? paxos.write(request, layout.get().ring().replicas(request.key()))
                 : paxos.finish(request, sent);
     }
@@ -197,19 +199,19 @@ final class WritePath {
      * Gives a delete without a context the context of a quorum read. A tombstone replaces only what it covers, and this
      * replica may have missed writes that others acknowledged, which the client wants gone too.
      */
-    private Future<WriteRequest> readFirst(WriteRequest delete) {
-        return seen(delete).map(seen -> delete.having(seen.versioned()));
+    private Future<WriteRequest> withCurrentContext(WriteRequest delete) {
+        return readCurrent(delete).map(current -> delete.withContextOf(current.versioned()));
     }
 
     /** Reads the key's current state for a write that depends on it. */
-    private Future<ReadAnswer> seen(WriteRequest request) {
+    private Future<ReadAnswer> readCurrent(WriteRequest request) {
         return reads.readFromReplicas(
                         new ReadRequest(request.key(), RequestOptions.NONE, request.deadlineNanos(), request.waits()))
                 .recover(failure -> Future.failedFuture(new KvorumException(
-                        FailureCode.WRITE_QUORUM_UNAVAILABLE, whyReadFirst(request) + failure.getMessage())));
+                        FailureCode.WRITE_QUORUM_UNAVAILABLE, readFailurePrefix(request) + failure.getMessage())));
     }
 
-    private static String whyReadFirst(WriteRequest request) {
+    private static String readFailurePrefix(WriteRequest request) {
         if (request.keepsExpiry()) {
             return "Cannot apply ttl=keep because the key's current expiry could not be read. ";
         }
@@ -219,27 +221,27 @@ final class WritePath {
     }
 
     /** Turns an expiry change into a write of the key's value. Throws if there is no value, or several. */
-    private static WriteRequest repeating(WriteRequest change, ReadAnswer seen) {
-        if (!AnswerJson.isFound(seen)) {
-            throw AnswerJson.notFound(seen, seen.contextOrNull());
+    private static WriteRequest withCurrentValue(WriteRequest change, ReadAnswer current) {
+        if (!AnswerJson.isFound(current)) {
+            throw AnswerJson.notFound(current, current.contextOrNull());
         }
-        Sibling only = AnswerJson.onlyValue(seen.versioned());
+        Sibling only = AnswerJson.onlyValue(current.versioned());
         if (only == null) {
             throw new KvorumException(
                     FailureCode.TOO_MANY_SIBLINGS,
-                    "The key has " + seen.versioned().values().size()
+                    "The key has " + current.versioned().values().size()
                             + " conflicting values (siblings), each with its own expiry. First write the value"
                             + " you want to keep, with the \"context\" from a GET");
         }
-        return change.repeating(only, seen.versioned());
+        return change.withCurrentValue(only, current.versioned());
     }
 
     /** Coordinates a plain write on this node, which must be a replica of the key. */
-    private Future<WriteAnswer> toReplicas(WriteRequest request, Quorum quorum, Layout asOf) {
-        WriteCoordination write = new WriteCoordination(request, quorum, asOf.spec(), settings, ports, hints, copies);
+    private Future<WriteAnswer> replicate(WriteRequest request, Quorum quorum, Layout asOf) {
+        WriteCoordination write = new WriteCoordination(request, quorum, asOf.spec(), settings, ports, hints, fanOut);
         return write.start()
                 .compose(
-                        met -> onReplicasInForce(request, asOf, met),
+                        acknowledged -> ensureOnCurrentReplicas(request, asOf, acknowledged),
                         failure -> recoverWrite(request, write, new PreferenceList(quorum.replicas()), asOf, failure));
     }
 
@@ -247,7 +249,7 @@ final class WritePath {
     private Future<WriteAnswer> recoverWrite(
             WriteRequest request, WriteCoordination write, PreferenceList replicas, Layout asOf, Throwable failure) {
         if (ReplicaFailures.isReserved(failure)) {
-            return paxos.write(request.asAsked(), replicas);
+            return paxos.write(request.withoutCurrentValue(), replicas);
         }
         Optional<Sibling> sent = write.leftToPaxos();
         if (sent.isPresent()) {
@@ -256,28 +258,29 @@ final class WritePath {
         if (write.isMinted()
                 && ReplicaFailures.is(failure, FailureCode.OUTCOME_UNKNOWN)
                 && checks.mayRetry(asOf, request.deadlineNanos())) {
-            return sendAgain(request, write.answer(), List.of());
+            return resend(request, write.currentResult(), List.of());
         }
-        return deleteThroughOthers(request, replicas, failure)
-                .compose(deleted ->
-                        isStored(deleted) ? onReplicasInForce(request, asOf, deleted) : Future.succeededFuture(deleted));
+        return forwardDeleteIfFull(request, replicas, failure)
+                .compose(deleted -> isReplicable(deleted)
+                        ? ensureOnCurrentReplicas(request, asOf, deleted)
+                        : Future.succeededFuture(deleted));
     }
 
     /**
      * Whether the response holds a record that may be replicated. A response is synthetic if it was built from a
      * receipt, or for a retry that was superseded at once.
      */
-    private static boolean isStored(WriteAnswer answer) {
+    private static boolean isReplicable(WriteAnswer answer) {
         return !answer.versioned().isReserved()
                 && answer.versioned().siblings().stream()
-                        .noneMatch(shown -> shown.dot().equals(Dot.NONE));
+                        .noneMatch(sibling -> sibling.dot().equals(Dot.NONE));
     }
 
     /**
      * Forwards a delete that this node was too full to store. With full memory, a node takes no tombstone of a key that it
      * never held, and a disk may be too full for any. Another replica may hold the key, and must be able to free it.
      */
-    private Future<WriteAnswer> deleteThroughOthers(WriteRequest request, PreferenceList replicas, Throwable failure) {
+    private Future<WriteAnswer> forwardDeleteIfFull(WriteRequest request, PreferenceList replicas, Throwable failure) {
         boolean full = ReplicaFailures.isFull(failure);
         List<String> others = replicas.nodes().stream()
                 .filter(node ->
@@ -289,30 +292,33 @@ final class WritePath {
     }
 
     /** Acknowledges the write once W of the key's current replicas have it. They may have changed since it began. */
-    private Future<WriteAnswer> onReplicasInForce(WriteRequest request, Layout asOf, WriteAnswer met) {
-        Layout inForce = layout.get();
-        if (!inForce.hasMoved(request.key(), asOf)) {
-            return Future.succeededFuture(met.shownAt(ports.clock().wallMillis()));
+    private Future<WriteAnswer> ensureOnCurrentReplicas(WriteRequest request, Layout asOf, WriteAnswer acknowledged) {
+        Layout currentLayout = layout.get();
+        if (!currentLayout.hasMoved(request.key(), asOf)) {
+            return Future.succeededFuture(acknowledged.shownAt(ports.clock().wallMillis()));
         }
         // A node may have dropped what it acknowledged under another elected layout.
-        return sendAgain(
+        return resend(
                 request,
-                met,
-                inForce.version() == asOf.version() ? met.quorumResult().nodes() : List.of());
+                acknowledged,
+                currentLayout.version() == asOf.version()
+                        ? acknowledged.quorumResult().nodes()
+                        : List.of());
     }
 
     /** Resends a write under the current layout, skipping the replicas in {@code acked}. */
-    private Future<WriteAnswer> sendAgain(WriteRequest request, WriteAnswer written, List<String> acked) {
+    private Future<WriteAnswer> resend(WriteRequest request, WriteAnswer written, List<String> acked) {
         Layout asOf = layout.get();
         MovedReplicas moved = new MovedReplicas(request, written, asOf, settings, ports, hints);
-        return moved.start(acked).compose(met -> onReplicasInForce(request, asOf, met), failure -> {
-            if (moved.isLeftToPaxos()) {
-                return finishByPaxos(request, written.versioned().last());
-            }
-            return checks.mayRetry(asOf, request.deadlineNanos())
-                    ? sendAgain(request, written, List.of())
-                    : Future.failedFuture(failure);
-        });
+        return moved.start(acked)
+                .compose(acknowledged -> ensureOnCurrentReplicas(request, asOf, acknowledged), failure -> {
+                    if (moved.isLeftToPaxos()) {
+                        return finishByPaxos(request, written.versioned().last());
+                    }
+                    return checks.mayRetry(asOf, request.deadlineNanos())
+                            ? resend(request, written, List.of())
+                            : Future.failedFuture(failure);
+                });
     }
 
     /** Fails fast if fewer than W replicas are up, so that a doomed write is not applied on the remaining ones. */
@@ -356,7 +362,7 @@ final class WritePath {
         return forwarder
                 .forward(request, live, null)
                 .recover(failure ->
-                        ReplicaFailures.isForAnother(failure) && checks.mayRetry(asOf, request.deadlineNanos())
+                        ReplicaFailures.allowsFailover(failure) && checks.mayRetry(asOf, request.deadlineNanos())
                                 ? route(request)
                                 : Future.failedFuture(failure));
     }

@@ -1,9 +1,9 @@
 package io.kvorum.request;
 
-import java.util.Optional;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;
+import java.util.Optional;
 
 /**
  * Tells whether the caller of a write may have given up on it. That caller may have written the key again since, at another node, so a
@@ -22,7 +22,7 @@ public interface Abandonment {
     }
 
     /** Throws DEADLINE_EXPIRED if the write is abandoned. That failure is definite, so call this only before any replica has the write. */
-    default void check() {
+    default void throwIfAbandoned() {
         Optional<String> reason = reason();
         if (reason.isPresent()) {
             throw new KvorumException(FailureCode.DEADLINE_EXPIRED, reason.get() + ", so the write was not applied");

@@ -44,27 +44,27 @@ public final class AnswerJson {
     private static final byte[] END = ascii("}\n");
 
     /** The size of a typical response without its key and value. */
-    private static final int ENVELOPE = 448;
+    private static final int OVERHEAD_BYTES = 448;
 
     private static final String ANSWERED = "answered";
     private static final String ACKED = "acked";
 
     /** Caches the encoded quorum result, which rarely varies and makes up a third of a response. */
-    private static final Map<Shown, byte[]> EVIDENCE = new ConcurrentHashMap<>();
+    private static final Map<QuorumSummary, byte[]> QUORUM_JSON_CACHE = new ConcurrentHashMap<>();
 
-    private static final int MAX_EVIDENCE = 1_000;
+    private static final int MAX_CACHE_ENTRIES = 1_000;
 
     /** @param verb "answered" or "acked" */
-    private record Shown(QuorumResult quorumResult, String verb) {
+    private record QuorumSummary(QuorumResult quorumResult, String verb) {
         /** A copy with an immutable node list, which is safe to use as a cache key. */
-        Shown kept() {
-            List<String> kept = List.copyOf(quorumResult.nodes());
-            return new Shown(
+        QuorumSummary immutableCopy() {
+            List<String> nodes = List.copyOf(quorumResult.nodes());
+            return new QuorumSummary(
                     new QuorumResult(
                             quorumResult.n(),
                             quorumResult.required(),
                             quorumResult.asked(),
-                            kept,
+                            nodes,
                             quorumResult.strict()),
                     verb);
         }
@@ -119,7 +119,8 @@ public final class AnswerJson {
     private static byte[] found(ReadAnswer answer, String context, String etag) {
         Versioned state = answer.versioned();
         Sibling only = onlyValue(state);
-        FastJson json = begin(answer.key(), only != null ? ValueJson.room(only.value()) : room(state.siblings()));
+        FastJson json = begin(
+                answer.key(), only != null ? ValueJson.estimateSize(only.value()) : estimateSize(state.siblings()));
         if (only != null) {
             ValueJson.putInAnswer(json, only.value());
             putExpires(json, only.expiresMillis());
@@ -130,7 +131,7 @@ public final class AnswerJson {
         if (only != null) {
             putTimestamp(json, only.timestamp());
         }
-        return end(json, context, etag, new Shown(answer.quorumResult(), ANSWERED));
+        return end(json, context, etag, new QuorumSummary(answer.quorumResult(), ANSWERED));
     }
 
     /** The line that precedes the key's only value in the {@link DetachedForm}. */
@@ -145,7 +146,7 @@ public final class AnswerJson {
         putExpires(json, only.expiresMillis());
         putClock(json, answer.versioned().context());
         putTimestamp(json, only.timestamp());
-        return end(json, context, null, new Shown(answer.quorumResult(), ANSWERED));
+        return end(json, context, null, new QuorumSummary(answer.quorumResult(), ANSWERED));
     }
 
     /**
@@ -156,7 +157,7 @@ public final class AnswerJson {
     public static byte[] absent(ReadAnswer answer, String context) {
         FastJson json = begin(answer.key(), 0);
         json.putMember("found", false);
-        return end(json, context, null, new Shown(answer.quorumResult(), ANSWERED));
+        return end(json, context, null, new QuorumSummary(answer.quorumResult(), ANSWERED));
     }
 
     /**
@@ -166,7 +167,7 @@ public final class AnswerJson {
      */
     public static KvorumException notFound(ReadAnswer answer, String context) {
         Map<String, Object> facts = new TreeMap<>();
-        facts.put("replicas", quorumResult(answer.quorumResult()));
+        facts.put("replicas", quorumFacts(answer.quorumResult()));
         if (context != null) {
             facts.put("context", context);
         }
@@ -179,16 +180,16 @@ public final class AnswerJson {
     /**
      * The failure of a write whose condition does not hold.
      *
-     * @param standing the key's state against which the condition was checked
+     * @param current the key's state against which the condition was checked
      */
-    public static KvorumException conditionFailed(ReadAnswer standing) {
+    public static KvorumException conditionFailed(ReadAnswer current) {
         Map<String, Object> facts = new TreeMap<>();
-        Sibling value = onlyValue(standing.versioned());
+        Sibling value = onlyValue(current.versioned());
         if (value != null) {
             facts.put("etag", ETags.of(value));
         }
-        if (standing.versioned().wasWritten()) {
-            facts.put("context", standing.contextOrNull());
+        if (current.versioned().wasWritten()) {
+            facts.put("context", current.contextOrNull());
         }
         return new KvorumException(
                 FailureCode.PRECONDITION_FAILED,
@@ -199,7 +200,7 @@ public final class AnswerJson {
     }
 
     /** A read's quorum result, as facts for a problem document. */
-    private static Map<String, Object> quorumResult(QuorumResult quorumResult) {
+    private static Map<String, Object> quorumFacts(QuorumResult quorumResult) {
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("n", quorumResult.n());
         facts.put("required", quorumResult.required());
@@ -217,27 +218,28 @@ public final class AnswerJson {
      * @param returnBody whether to include the value
      */
     public static byte[] written(WriteAnswer answer, String context, boolean returnBody) {
-        return write(answer, context, null, returnBody, false);
+        return encodeWrite(answer, context, null, returnBody, false);
     }
 
     /** As {@link #written}, with the field {@code etag}. */
     public static byte[] writtenWithETag(WriteAnswer answer, String context, boolean returnBody) {
-        return write(answer, context, etagOrNull(answer.versioned()), returnBody, false);
+        return encodeWrite(answer, context, etagOrNull(answer.versioned()), returnBody, false);
     }
 
     /** Encodes a successful delete. */
     public static byte[] deleted(WriteAnswer answer, String context) {
-        return write(answer, context, null, false, true);
+        return encodeWrite(answer, context, null, false, true);
     }
 
     /** Encodes a successful take, including the value that it deleted. */
     public static byte[] taken(WriteAnswer answer, String context) {
-        return write(answer, context, null, true, true);
+        return encodeWrite(answer, context, null, true, true);
     }
 
-    private static byte[] write(WriteAnswer answer, String context, String etag, boolean returnBody, boolean deleted) {
+    private static byte[] encodeWrite(
+            WriteAnswer answer, String context, String etag, boolean returnBody, boolean deleted) {
         List<Sibling> siblings = answer.versioned().siblings();
-        FastJson json = begin(answer.key(), returnBody || siblings.size() > 1 ? room(siblings) : 0);
+        FastJson json = begin(answer.key(), returnBody || siblings.size() > 1 ? estimateSize(siblings) : 0);
         if (deleted) {
             json.putMember("deleted", true);
         }
@@ -251,19 +253,19 @@ public final class AnswerJson {
         }
         putClock(json, answer.versioned().context());
         putTimestamp(json, answer.timestamp());
-        return end(json, context, etag, new Shown(answer.quorumResult(), ACKED));
+        return end(json, context, etag, new QuorumSummary(answer.quorumResult(), ACKED));
     }
 
-    private static int room(List<Sibling> siblings) {
-        int room = 0;
+    private static int estimateSize(List<Sibling> siblings) {
+        int size = 0;
         for (Sibling sibling : siblings) {
-            room += ValueJson.room(sibling.value());
+            size += ValueJson.estimateSize(sibling.value());
         }
-        return room;
+        return size;
     }
 
-    private static FastJson begin(String key, int valueRoom) {
-        FastJson json = new FastJson(ENVELOPE + key.length() + valueRoom);
+    private static FastJson begin(String key, int valueSize) {
+        FastJson json = new FastJson(OVERHEAD_BYTES + key.length() + valueSize);
         putKey(json, key);
         return json;
     }
@@ -320,7 +322,7 @@ public final class AnswerJson {
         json.put('"');
     }
 
-    private static byte[] end(FastJson json, String contextOrNull, String etagOrNull, Shown shown) {
+    private static byte[] end(FastJson json, String contextOrNull, String etagOrNull, QuorumSummary summary) {
         if (contextOrNull != null) {
             // The token is URL-safe base64, so it needs no escaping.
             json.put(CONTEXT);
@@ -331,7 +333,7 @@ public final class AnswerJson {
             putText(json, ETAG, etagOrNull);
         }
         json.put(REPLICAS);
-        json.put(encoded(shown));
+        json.put(encodeCached(summary));
         return endLine(json);
     }
 
@@ -341,15 +343,15 @@ public final class AnswerJson {
         return json.toBytes();
     }
 
-    private static byte[] encoded(Shown shown) {
-        byte[] known = EVIDENCE.get(shown);
-        if (known == null) {
-            known = encode(shown.quorumResult(), shown.verb());
-            if (EVIDENCE.size() < MAX_EVIDENCE) {
-                EVIDENCE.put(shown.kept(), known);
+    private static byte[] encodeCached(QuorumSummary summary) {
+        byte[] cached = QUORUM_JSON_CACHE.get(summary);
+        if (cached == null) {
+            cached = encode(summary.quorumResult(), summary.verb());
+            if (QUORUM_JSON_CACHE.size() < MAX_CACHE_ENTRIES) {
+                QUORUM_JSON_CACHE.put(summary.immutableCopy(), cached);
             }
         }
-        return known;
+        return cached;
     }
 
     private static byte[] encode(QuorumResult quorumResult, String verb) {

@@ -22,7 +22,7 @@ public record Attempt(WriteId id, HybridTimestamp done, boolean first, Window wi
     /** A node waits up to this long for an attempt that is dated in the future, and rejects one that is further ahead. */
     public static final long MAX_AHEAD_MILLIS = 1_000;
 
-    private static final int MAX_SHOWN = 120;
+    private static final int MAX_QUOTED_CHARS = 120;
 
     /**
      * Reads the attempt from a write's options; returns null for a write without an id.
@@ -32,7 +32,7 @@ public record Attempt(WriteId id, HybridTimestamp done, boolean first, Window wi
     public static Attempt of(RequestOptions options) {
         WriteId id = options.get(RequestFields.ID);
         HybridTimestamp done = options.get(RequestFields.DONE);
-        boolean first = options.has(RequestFields.FIRST);
+        boolean first = options.isTrue(RequestFields.FIRST);
         Window window = options.get(RequestFields.WINDOW);
         if (id == null) {
             if (done != null || first || window != null) {
@@ -62,7 +62,7 @@ public record Attempt(WriteId id, HybridTimestamp done, boolean first, Window wi
             return parser.apply(text);
         } catch (IllegalArgumentException malformed) {
             throw invalid("\"" + name + "\" must be " + expected + ", got "
-                    + (text.length() > MAX_SHOWN ? text.length() + " characters" : "\"" + text + "\""));
+                    + (text.length() > MAX_QUOTED_CHARS ? text.length() + " characters" : "\"" + text + "\""));
         }
     }
 
@@ -71,7 +71,7 @@ public record Attempt(WriteId id, HybridTimestamp done, boolean first, Window wi
     }
 
     /** Whether another attempt could still determine the outcome after this failure. */
-    public static boolean isRepeatable(KvorumException failure) {
+    public static boolean isRetryable(KvorumException failure) {
         return !Boolean.FALSE.equals(failure.facts().get(REPEATABLE));
     }
 
@@ -81,7 +81,7 @@ public record Attempt(WriteId id, HybridTimestamp done, boolean first, Window wi
     }
 
     /** Whether this is a retry that may write without Paxos, although an earlier attempt may have been applied. */
-    public boolean isPlainRepeat() {
+    public boolean isPlainRetry() {
         return window != null && !first;
     }
 }

@@ -19,10 +19,10 @@ import java.util.regex.Pattern;
 public record ETags(List<String> tags) {
     public static final ETags ANY = new ETags(List.of());
 
-    private static final String STAR = "*";
+    private static final String WILDCARD = "*";
     private static final int MAX_TAGS = 64;
-    private static final int LONGEST_TAG = 128;
-    private static final int MAX_SHOWN = 200;
+    private static final int MAX_TAG_LENGTH = 128;
+    private static final int MAX_QUOTED_CHARS = 200;
 
     /** One element of a list with the commas around it. The tag is group 1 if it has quotes, else group 2. */
     private static final Pattern ELEMENT =
@@ -41,7 +41,7 @@ public record ETags(List<String> tags) {
     }
 
     /** Whether the value matches. Null, for a key without a value, never does. */
-    public boolean names(Sibling valueOrNull) {
+    public boolean matches(Sibling valueOrNull) {
         return valueOrNull != null && (tags.isEmpty() || tags.contains(of(valueOrNull)));
     }
 
@@ -64,13 +64,13 @@ public record ETags(List<String> tags) {
         return parse("If-None-Match", text, false);
     }
 
-    private static ETags parse(String name, String text, boolean takesWords) {
-        if (text.equals(STAR)) {
+    private static ETags parse(String name, String text, boolean allowsBareWords) {
+        if (text.equals(WILDCARD)) {
             return ANY;
         }
         boolean inQuotes = text.length() > 2 && text.startsWith("\"") && text.endsWith("\"");
         String only = inQuotes ? text.substring(1, text.length() - 1) : text;
-        if (isUsual(only)) {
+        if (isNativeTag(only)) {
             return new ETags(List.of(only));
         }
         List<String> tags = new ArrayList<>(1);
@@ -84,32 +84,32 @@ public record ETags(List<String> tags) {
             Matcher dot = DOT.matcher(tag);
             if (dot.matches()) {
                 tags.add(dot.group(1));
-            } else if (isQuoted || takesWords || tag.equals(STAR)) {
+            } else if (isQuoted || allowsBareWords || tag.equals(WILDCARD)) {
                 tags.add(tag);
             } else {
                 throw malformed(name, text);
             }
             element.region(element.end(), text.length());
         } while (element.regionStart() < text.length());
-        if (!tags.contains(STAR)) {
+        if (!tags.contains(WILDCARD)) {
             return new ETags(tags);
         }
-        if (!tags.stream().allMatch(STAR::equals)) {
+        if (!tags.stream().allMatch(WILDCARD::equals)) {
             throw malformed(name, text);
         }
         return ANY;
     }
 
     /** A fast check for a single tag in the nodes' own format. Each compare-and-set parses its tag several times, and regexes are slow. */
-    private static boolean isUsual(String tag) {
+    private static boolean isNativeTag(String tag) {
         int colon = tag.indexOf(':');
-        boolean usual = colon > 0 && colon < tag.length() - 1 && tag.length() <= LONGEST_TAG;
-        for (int i = 0; usual && i < tag.length(); i++) {
+        boolean valid = colon > 0 && colon < tag.length() - 1 && tag.length() <= MAX_TAG_LENGTH;
+        for (int i = 0; valid && i < tag.length(); i++) {
             char c = tag.charAt(i);
-            boolean ofName = (c >= 'a' && c <= 'z') || c == '@' || c == '-' || c == '.';
-            usual = i == colon || (c >= '0' && c <= '9') || (i < colon && ofName);
+            boolean isActorChar = (c >= 'a' && c <= 'z') || c == '@' || c == '-' || c == '.';
+            valid = i == colon || (c >= '0' && c <= '9') || (i < colon && isActorChar);
         }
-        return usual;
+        return valid;
     }
 
     private static KvorumException tooMany(String name) {
@@ -118,7 +118,8 @@ public record ETags(List<String> tags) {
     }
 
     private static KvorumException malformed(String name, String text) {
-        String found = text.length() > MAX_SHOWN ? "a malformed value of " + text.length() + " characters" : text;
+        String found =
+                text.length() > MAX_QUOTED_CHARS ? "a malformed value of " + text.length() + " characters" : text;
         return new KvorumException(
                 FailureCode.INVALID_REQUEST,
                 name + " must be \"*\" or a list of 1 to " + MAX_TAGS
@@ -129,6 +130,6 @@ public record ETags(List<String> tags) {
     /** Formats the tags as a header value. */
     @Override
     public String toString() {
-        return tags.isEmpty() ? STAR : "\"" + String.join("\", \"", tags) + "\"";
+        return tags.isEmpty() ? WILDCARD : "\"" + String.join("\", \"", tags) + "\"";
     }
 }

@@ -35,11 +35,11 @@ public record ListRequest(
 
     /** Whether to return a partial page instead of failing when some keys have too few replicas. */
     public boolean partial() {
-        return options.has(RequestFields.PARTIAL);
+        return options.isTrue(RequestFields.PARTIAL);
     }
 
     /** Whether to include the values. */
     public boolean values() {
-        return options.has(RequestFields.VALUES);
+        return options.isTrue(RequestFields.VALUES);
     }
 }

@@ -30,10 +30,10 @@ public enum Operation {
     }
 
     /** Builds a map with an entry for each selected operation, so that adding an operation needs no change elsewhere. */
-    public static <T> Map<Operation, T> table(Predicate<Operation> wanted, Function<Operation, T> entry) {
+    public static <T> Map<Operation, T> table(Predicate<Operation> filter, Function<Operation, T> entry) {
         Map<Operation, T> table = new EnumMap<>(Operation.class);
         for (Operation operation : values()) {
-            if (wanted.test(operation)) {
+            if (filter.test(operation)) {
                 table.put(operation, entry.apply(operation));
             }
         }
@@ -60,7 +60,7 @@ public enum Operation {
     }
 
     /** Whether it is always about one key. */
-    public boolean isOfKey() {
+    public boolean isSingleKey() {
         return this != LIST && this != WATCH;
     }
 }

@@ -51,7 +51,7 @@ public final class RequestField<T> {
             Set<Place> places,
             Level since,
             String description) {
-        this(name, ownHeader(name), type, operations, places, since, description);
+        this(name, defaultHeader(name), type, operations, places, since, description);
     }
 
     /** A field for which HTTP has a standard header. */
@@ -99,7 +99,7 @@ public final class RequestField<T> {
         return header;
     }
 
-    private static String ownHeader(String name) {
+    private static String defaultHeader(String name) {
         String words = name.replaceAll("([a-z0-9])([A-Z])", "$1-$2");
         return "X-Kvorum-" + Character.toUpperCase(words.charAt(0)) + words.substring(1);
     }
@@ -109,13 +109,13 @@ public final class RequestField<T> {
         return since;
     }
 
-    public boolean isOn(Operation operation) {
+    public boolean appliesTo(Operation operation) {
         return operations.contains(operation);
     }
 
     /** @throws KvorumException INVALID_REQUEST if the operation neither uses the field nor may ignore it */
     void requireAllowedOn(Operation operation) {
-        if (isIn(Place.OWN_OPERATIONS) && !isOn(operation)) {
+        if (isIn(Place.OWN_OPERATIONS) && !appliesTo(operation)) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
                     "\"" + name + "\" can only be used with "
@@ -125,7 +125,7 @@ public final class RequestField<T> {
 
     /** Whether the field may appear in this operation's event bus messages. */
     public boolean isInMessage(Operation operation) {
-        return isOn(operation) && !isIn(Place.HTTP_ONLY);
+        return appliesTo(operation) && !isIn(Place.HTTP_ONLY);
     }
 
     public boolean isIn(Place place) {
@@ -138,7 +138,7 @@ public final class RequestField<T> {
      * @param place where the text was found, {@code QUERY} or {@code HEADER}
      * @throws KvorumException INVALID_REQUEST if it is not of the field's kind
      */
-    public Object said(Place place, String text) {
+    public Object rawValue(Place place, String text) {
         return switch (kind()) {
             case TEXT, ANY, LEVEL, INTEGER, TIME -> text;
             case NUMBER -> {
@@ -146,24 +146,24 @@ public final class RequestField<T> {
                 if (number < 0) {
                     throw new KvorumException(
                             FailureCode.INVALID_REQUEST,
-                            "The " + where(place) + " must be a whole number, got \"" + text + "\"");
+                            "The " + describe(place) + " must be a whole number, got \"" + text + "\"");
                 }
                 yield number;
             }
-            case FLAG -> RequestRules.flag(() -> where(place), text);
+            case FLAG -> RequestRules.flag(() -> describe(place), text);
         };
     }
 
-    private String where(Place place) {
+    private String describe(Place place) {
         return place == Place.QUERY ? "query parameter \"" + name + "\"" : "header " + header();
     }
 
-    T read(String key, Object said) {
-        return type.reader().read(key, name, said);
+    T read(String key, Object raw) {
+        return type.reader().read(key, name, raw);
     }
 
     /** This field's value in a request, encoded for another node; null if it is not set. */
-    public Object saidBy(WriteRequest request) {
+    public Object encodedValueIn(WriteRequest request) {
         return write(request.key(), request.options());
     }
 

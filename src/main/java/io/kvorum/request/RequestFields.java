@@ -39,19 +39,19 @@ public final class RequestFields {
     private static final RequestType<QuorumLevel> QUORUM = new RequestType<>(
             Kind.LEVEL,
             "1 to N, `one`, `quorum` (a majority) or `all`",
-            (key, name, said) -> RequestRules.quorum(name, (String) said),
+            (key, name, raw) -> RequestRules.quorum(name, (String) raw),
             (key, level) -> level.toString());
 
     private static final RequestType<String> KEY_PART = new RequestType<>(
             Kind.TEXT,
             "at most 1024 bytes of UTF-8",
-            (key, name, said) -> RequestRules.keyPart(name, (String) said),
+            (key, name, raw) -> RequestRules.keyPart(name, (String) raw),
             (key, part) -> part);
 
     private static final RequestType<Long> INTEGER = new RequestType<>(
             Kind.INTEGER,
             "a 64-bit integer",
-            (key, name, said) -> RequestRules.integer(name, (String) said),
+            (key, name, raw) -> RequestRules.integer(name, (String) raw),
             (key, number) -> number);
 
     public static final RequestField<String> KEY = new RequestField<>(
@@ -91,7 +91,7 @@ public final class RequestFields {
             new RequestType<>(
                     Kind.TEXT,
                     "the `context` token from an earlier response",
-                    (key, name, said) -> RequestRules.context(key, (String) said),
+                    (key, name, raw) -> RequestRules.context(key, (String) raw),
                     (key, token) -> token.encode(key)),
             Set.of(PUT, DELETE),
             Set.of(HEADER, BODY, FORWARD),
@@ -121,7 +121,7 @@ public final class RequestFields {
             new RequestType<>(
                     Kind.TIME,
                     "`90s`, `1h30m`, `7d`, `PT30M`, seconds, `none` or `keep`; at most `36500d`",
-                    (key, name, said) -> ExpiryText.ttlOrKeep(name, (String) said),
+                    (key, name, raw) -> ExpiryText.ttlOrKeep(name, (String) raw),
                     (key, expiry) -> ExpiryText.ttl(expiry)),
             Set.of(PUT, PATCH),
             Set.of(QUERY, BODY, FORWARD),
@@ -133,7 +133,7 @@ public final class RequestFields {
             new RequestType<>(
                     Kind.TEXT,
                     "a time like `2030-12-24T20:15:30.123Z`",
-                    (key, name, said) -> ExpiryText.moment(name, (String) said),
+                    (key, name, raw) -> ExpiryText.moment(name, (String) raw),
                     (key, expiry) -> ExpiryText.moment(expiry.millis())),
             Set.of(PUT, PATCH),
             Set.of(QUERY, BODY, FORWARD),
@@ -174,7 +174,7 @@ public final class RequestFields {
 
     public static final RequestField<WriteId> ID = new RequestField<>(
             "id",
-            ofAttempt(
+            attemptFieldType(
                     "`<Unix time in ms>-<up to 64 random characters>`, like `1763846033123-x7k2m9q4w1zp`",
                     "a Unix time in milliseconds, a dash and up to 64 random characters, like 1763846033123-x7k2m9q4w1zp",
                     WriteId::parse),
@@ -185,7 +185,7 @@ public final class RequestFields {
 
     public static final RequestField<HybridTimestamp> DONE = new RequestField<>(
             "done",
-            ofAttempt(
+            attemptFieldType(
                     "a Unix time in milliseconds, like `1763846033122`",
                     "a Unix time in milliseconds, like 1763846033122",
                     HybridTimestamp::parseOrMillis),
@@ -204,7 +204,7 @@ public final class RequestFields {
 
     public static final RequestField<Window> WINDOW = new RequestField<>(
             "window",
-            ofAttempt(
+            attemptFieldType(
                     "two Unix times in milliseconds, like `1763846033123-1763846033223`",
                     "two Unix times in milliseconds, like 1763846033123-1763846033223",
                     Window::parse),
@@ -226,7 +226,7 @@ public final class RequestFields {
             new RequestType<>(
                     Kind.LEVEL,
                     QUORUM.range() + "; single-key reads also accept `linearizable`",
-                    (key, name, said) -> RequestRules.readQuorum(name, (String) said),
+                    (key, name, raw) -> RequestRules.readQuorum(name, (String) raw),
                     QUORUM.writer()),
             Set.of(GET, LIST),
             Set.of(QUERY),
@@ -265,7 +265,7 @@ public final class RequestFields {
             new RequestType<>(
                     Kind.TEXT,
                     "1 to 1024 bytes of UTF-8",
-                    (key, name, said) -> RequestRules.delimiter(name, (String) said),
+                    (key, name, raw) -> RequestRules.delimiter(name, (String) raw),
                     (key, delimiter) -> delimiter),
             Set.of(LIST),
             Set.of(QUERY),
@@ -284,7 +284,7 @@ public final class RequestFields {
             new RequestType<>(
                     Kind.NUMBER,
                     "a positive integer",
-                    (key, name, said) -> RequestRules.limit(name, (Long) said),
+                    (key, name, raw) -> RequestRules.limit(name, (Long) raw),
                     (key, limit) -> limit),
             Set.of(LIST),
             Set.of(QUERY),
@@ -320,7 +320,7 @@ public final class RequestFields {
             new RequestType<>(
                     Kind.TIME,
                     "a duration like `30s` or a number of seconds, up to `60s`",
-                    (key, name, said) -> RequestRules.longPollMillis(name, (String) said),
+                    (key, name, raw) -> RequestRules.longPollMillis(name, (String) raw),
                     (key, millis) -> millis + "ms"),
             Set.of(GET),
             Set.of(QUERY),
@@ -356,7 +356,7 @@ public final class RequestFields {
     public static final List<RequestField<ETags>> CONDITIONS = List.of(IF_MATCH, IF_NONE_MATCH);
 
     /** The key and value fields, which are parsed separately. */
-    private static final List<RequestField<?>> SUBJECT = List.of(KEY, VALUE, VALUE_BASE64, CONTENT_TYPE);
+    private static final List<RequestField<?>> KEY_AND_VALUE = List.of(KEY, VALUE, VALUE_BASE64, CONTENT_TYPE);
 
     /** All other fields, which are carried as {@link RequestOptions}. */
     private static final List<RequestField<?>> OPTIONS = List.of(
@@ -392,16 +392,16 @@ public final class RequestFields {
             PARTIAL);
 
     private static final List<RequestField<?>> ALL =
-            Stream.concat(SUBJECT.stream(), OPTIONS.stream()).toList();
+            Stream.concat(KEY_AND_VALUE.stream(), OPTIONS.stream()).toList();
 
     private RequestFields() {}
 
     /** The range is Markdown for the reference; {@code expected} is plain text for an error. */
-    private static <T> RequestType<T> ofAttempt(String range, String expected, Function<String, T> parser) {
+    private static <T> RequestType<T> attemptFieldType(String range, String expected, Function<String, T> parser) {
         return new RequestType<>(
                 Kind.TEXT,
                 range,
-                (key, name, said) -> Attempt.parse(key, name, expected, (String) said, parser),
+                (key, name, raw) -> Attempt.parse(key, name, expected, (String) raw, parser),
                 (key, value) -> value.toString());
     }
 
@@ -409,7 +409,7 @@ public final class RequestFields {
         return new RequestType<>(
                 Kind.TEXT,
                 "comma-separated ETags, or `*`",
-                (key, name, said) -> parser.apply((String) said),
+                (key, name, raw) -> parser.apply((String) raw),
                 (key, tags) -> tags.toString());
     }
 
@@ -419,14 +419,14 @@ public final class RequestFields {
     }
 
     /** An unmodifiable list of the matching options, in table order. */
-    public static List<RequestField<?>> options(Predicate<RequestField<?>> wanted) {
-        return OPTIONS.stream().filter(wanted).toList();
+    public static List<RequestField<?>> options(Predicate<RequestField<?>> filter) {
+        return OPTIONS.stream().filter(filter).toList();
     }
 
     /** The names and kinds of the matching fields, as members of a JSON object. */
-    public static Map<String, Kind> members(Predicate<RequestField<?>> wanted) {
+    public static Map<String, Kind> jsonFields(Predicate<RequestField<?>> filter) {
         return ALL.stream()
-                .filter(wanted)
+                .filter(filter)
                 .collect(Collectors.toUnmodifiableMap(RequestField::name, RequestField::kind));
     }
 }

@@ -12,7 +12,7 @@ public final class RequestOptions {
     public static final RequestOptions NONE = new RequestOptions();
 
     /** The number of fields in a write attempt. */
-    private static final int USUAL_FIELDS = 4;
+    private static final int TYPICAL_FIELD_COUNT = 4;
 
     /** Alternating fields and values. There are so few that a linear search is cheaper than building a map. */
     private final Object[] entries;
@@ -31,17 +31,20 @@ public final class RequestOptions {
      * @param rawValues returns a field's raw value, or null if it is absent
      * @throws io.kvorum.failure.KvorumException if an option is invalid
      */
-    public static RequestOptions read(
-            Operation operation, String key, List<RequestField<?>> fields, Function<RequestField<?>, Object> rawValues) {
+    public static RequestOptions parse(
+            Operation operation,
+            String key,
+            List<RequestField<?>> fields,
+            Function<RequestField<?>, Object> rawValues) {
         Object[] all = NONE.entries;
         int length = 0;
         for (RequestField<?> field : fields) {
-            Object found = rawValues.apply(field);
-            if (found != null) {
+            Object raw = rawValues.apply(field);
+            if (raw != null) {
                 field.requireAllowedOn(operation);
-                Object value = field.read(key, found);
-                if (field.isOn(operation)) {
-                    all = length < all.length ? all : Arrays.copyOf(all, length + 2 * USUAL_FIELDS);
+                Object value = field.read(key, raw);
+                if (field.appliesTo(operation)) {
+                    all = length < all.length ? all : Arrays.copyOf(all, length + 2 * TYPICAL_FIELD_COUNT);
                     all[length++] = field;
                     all[length++] = value;
                 }
@@ -62,7 +65,7 @@ public final class RequestOptions {
     }
 
     /** Whether the option is set, even as unparsed text. */
-    public boolean says(RequestField<?> field) {
+    public boolean contains(RequestField<?> field) {
         return get(field) != null;
     }
 
@@ -71,12 +74,12 @@ public final class RequestOptions {
     }
 
     /** Whether the flag is present and true. */
-    public boolean has(RequestField<Boolean> flag) {
+    public boolean isTrue(RequestField<Boolean> flag) {
         return Boolean.TRUE.equals(get(flag));
     }
 
     /** The level that all members must have reached before a request may use these options. */
-    public Level level() {
+    public Level requiredLevel() {
         Level level = Level.RELEASED;
         for (int i = 0; i < entries.length; i += 2) {
             Level since = ((RequestField<?>) entries[i]).since();
@@ -92,29 +95,29 @@ public final class RequestOptions {
 
     /**
      * Like {@link #with}, but for a client: the value's {@code toString} is sent without validation. Read such an option only through
-     * {@link #written}, never through {@link #get}.
+     * {@link #encode}, never through {@link #get}.
      */
     public RequestOptions withText(RequestField<?> field, Object value) {
         return value == null ? this : put(field, new Text(value.toString()));
     }
 
     /** The options encoded for a request for this key, in insertion order. */
-    public Map<RequestField<?>, Object> written(String key) {
-        Map<RequestField<?>, Object> written = new LinkedHashMap<>();
+    public Map<RequestField<?>, Object> encode(String key) {
+        Map<RequestField<?>, Object> encoded = new LinkedHashMap<>();
         for (int i = 0; i < entries.length; i += 2) {
             RequestField<?> field = (RequestField<?>) entries[i];
-            written.put(field, entries[i + 1] instanceof Text spelt ? spelt.text() : field.write(key, this));
+            encoded.put(field, entries[i + 1] instanceof Text unparsed ? unparsed.text() : field.write(key, this));
         }
-        return written;
+        return encoded;
     }
 
     /** A copy without this option. */
     public RequestOptions without(RequestField<?> field) {
-        RequestOptions left = NONE;
+        RequestOptions remaining = NONE;
         for (int i = 0; i < entries.length; i += 2) {
-            left = entries[i] == field ? left : left.put(entries[i], entries[i + 1]);
+            remaining = entries[i] == field ? remaining : remaining.put(entries[i], entries[i + 1]);
         }
-        return left;
+        return remaining;
     }
 
     /** Merges two sets of options, with the argument taking precedence. */

@@ -23,9 +23,9 @@ import java.util.function.Supplier;
  */
 public final class RequestRules {
     /** The upper bound on a key's size under any configuration, past or present. */
-    public static final int LONGEST_KEY = 1024;
+    public static final int MAX_KEY_BYTES = 1024;
     /** The upper bound on a value's size under any configuration, past or present. */
-    public static final int LONGEST_VALUE = 67_108_864;
+    public static final int MAX_VALUE_BYTES = 67_108_864;
 
     /** The longest that a read may wait for a change. Proxies give up on a request that is silent for much longer. */
     public static final long MAX_WAIT_MILLIS = 60_000;
@@ -59,7 +59,7 @@ public final class RequestRules {
      * would fail all the other requests in its batch.
      */
     public RequestRules betweenNodes() {
-        return new RequestRules(LONGEST_KEY, LONGEST_VALUE, timeoutMillis, maxTimeoutMillis);
+        return new RequestRules(MAX_KEY_BYTES, MAX_VALUE_BYTES, timeoutMillis, maxTimeoutMillis);
     }
 
     /**
@@ -88,11 +88,11 @@ public final class RequestRules {
                         "The key is not valid Unicode: it has an unpaired surrogate at character " + i);
             }
         }
-        keyLength(bytes);
+        checkKeyLength(bytes);
         return key;
     }
 
-    private void keyLength(int bytes) {
+    private void checkKeyLength(int bytes) {
         if (bytes < 1 || bytes > keyBytes) {
             throw new KvorumException(
                     FailureCode.INVALID_KEY,
@@ -107,33 +107,33 @@ public final class RequestRules {
      * @throws KvorumException INVALID_REQUEST or TOO_LARGE
      */
     public Value value(JsonFields fields) {
-        boolean isPlain = fields.has("value");
+        boolean hasValueField = fields.has("value");
         String type = fields.text("contentType");
-        if (isPlain == fields.has("valueBase64")) {
-            throw invalid(
-                    "Exactly one of \"value\" and \"valueBase64\" is required, got " + (isPlain ? "both" : "neither"));
+        if (hasValueField == fields.has("valueBase64")) {
+            throw invalid("Exactly one of \"value\" and \"valueBase64\" is required, got "
+                    + (hasValueField ? "both" : "neither"));
         }
         if (type != null && !isContentType(type)) {
             throw invalid("\"contentType\" must be a media type such as image/png, got \"" + type + "\"");
         }
         try {
-            Value value = isPlain
+            Value value = hasValueField
                     ? Value.of(fields, "value")
                     : new Value(Base64.getDecoder().decode(fields.utf8("valueBase64")), null);
             if (type != null && value.isJson()) {
                 throw invalid("\"contentType\" is only valid for text and binary values, but this value is JSON");
             }
-            return bounded(type == null ? value : new Value(value.bytes(), type));
+            return checkValueSize(type == null ? value : new Value(value.bytes(), type));
         } catch (IllegalArgumentException e) {
             throw invalid(
-                    isPlain
+                    hasValueField
                             ? "\"value\" has an unpaired surrogate, which UTF-8 cannot encode; send binary data as \"valueBase64\""
                             : "\"valueBase64\" is not valid base64 (" + e.getMessage()
                                     + "). Use the standard encoding from RFC 4648, section 4");
         }
     }
 
-    private Value bounded(Value value) {
+    private Value checkValueSize(Value value) {
         if (value.bytes().length > valueBytes) {
             throw new KvorumException(
                     FailureCode.TOO_LARGE,
@@ -250,7 +250,7 @@ public final class RequestRules {
      *
      * @throws KvorumException INVALID_QUORUM if they ask for linearizability, which only single-key reads support
      */
-    public static RequestOptions ofList(RequestOptions options) {
+    public static RequestOptions checkListOptions(RequestOptions options) {
         if (QuorumLevel.LINEARIZABLE.equals(options.get(RequestFields.R))) {
             throw new KvorumException(
                     FailureCode.INVALID_QUORUM,
@@ -271,9 +271,9 @@ public final class RequestRules {
         } catch (IllegalArgumentException e) {
             throw invalid("\"" + name + "\" contains an unpaired surrogate and is not valid Unicode");
         }
-        if (bytes > LONGEST_KEY) {
+        if (bytes > MAX_KEY_BYTES) {
             throw invalid("\"" + name + "\" is " + bytes + " bytes of UTF-8, but the maximum key length is "
-                    + LONGEST_KEY + " bytes");
+                    + MAX_KEY_BYTES + " bytes");
         }
         return text;
     }
@@ -363,12 +363,12 @@ public final class RequestRules {
     }
 
     /** How long to wait for an event bus reply, given the request's remaining time. */
-    public static long waitMillis(long remainingMillis) {
+    public static long busTimeoutMillis(long remainingMillis) {
         return Math.max(0, remainingMillis) + GRACE_MILLIS;
     }
 
     /** Turns a read's unknown outcome into a quorum failure, because a read has no effect that could be in doubt. */
-    public static Throwable ofRead(Throwable failure) {
+    public static Throwable asReadFailure(Throwable failure) {
         return failure instanceof KvorumException known
                         && known.code().outcome() == Outcome.UNKNOWN
                         && known.code() != FailureCode.INTERNAL

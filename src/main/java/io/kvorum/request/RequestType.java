@@ -18,7 +18,7 @@ record RequestType<T>(Kind kind, String range, Reader<T> reader, Writer<T> write
          *
          * @throws io.kvorum.failure.KvorumException if it is invalid
          */
-        T read(String key, String name, Object said);
+        T read(String key, String name, Object raw);
     }
 
     @FunctionalInterface
@@ -29,6 +29,6 @@ record RequestType<T>(Kind kind, String range, Reader<T> reader, Writer<T> write
     /** A type that uses the raw value unchanged. */
     @SuppressWarnings("unchecked") // the kind determines the raw value's type
     static <T> RequestType<T> plain(Kind kind, String range) {
-        return new RequestType<>(kind, range, (key, name, said) -> (T) said, (key, value) -> value);
+        return new RequestType<>(kind, range, (key, name, raw) -> (T) raw, (key, value) -> value);
     }
 }

@@ -14,7 +14,7 @@ public final class ValueJson {
     private ValueJson() {}
 
     /** Estimates the value's encoded size; 0 for null. */
-    public static int room(Value value) {
+    public static int estimateSize(Value value) {
         return value == null ? 0 : value.isJson() ? value.bytes().length : FastJson.capacityFor(value.bytes().length);
     }
 
@@ -57,9 +57,9 @@ public final class ValueJson {
     /**
      * Writes a value for a request. One with a content type is sent as base64, which every release accepts.
      *
-     * @param typeOfBytes the content type to send with base64; null for none
+     * @param binaryContentType the content type to send with base64; null for none
      */
-    public static void putInRequest(FastJson json, Value value, String typeOfBytes) {
+    public static void putInRequest(FastJson json, Value value, String binaryContentType) {
         byte[] bytes = value.bytes();
         json.putComma();
         if (value.isJson()) {
@@ -75,7 +75,7 @@ public final class ValueJson {
             json.putBase64(bytes, 0, bytes.length);
         }
         json.put('"');
-        putType(json, isText ? null : typeOfBytes);
+        putType(json, isText ? null : binaryContentType);
     }
 
     /** Writes the content type unless it is null. */

@@ -40,13 +40,13 @@ public final class Waits {
             return new Waits(this);
         }
 
-        private synchronized void offer(long[] ofOne) {
+        private synchronized void offer(long[] sample) {
             if (nanos == null) {
-                nanos = ofOne;
+                nanos = sample;
                 return;
             }
             for (int i = 0; i < nanos.length; i++) {
-                nanos[i] = Math.max(nanos[i], ofOne[i]);
+                nanos[i] = Math.max(nanos[i], sample[i]);
             }
         }
 
@@ -65,16 +65,16 @@ public final class Waits {
     private long sinceNanos;
 
     /** Whether timing has stopped. Always true for {@link #NONE}. */
-    private boolean isOver;
+    private boolean stopped;
 
     private Waits(Longest longest) {
         this.longest = longest;
-        this.isOver = longest == null;
+        this.stopped = longest == null;
     }
 
     /** Ends the current wait, if any, and starts one for this cause. */
     public void waitFor(Cause next) {
-        if (!isOver) {
+        if (!stopped) {
             long now = longest.clock.nanoTime();
             Cause before = cause;
             if (before != null) {
@@ -87,9 +87,9 @@ public final class Waits {
 
     /** Stops timing once the request has its result, because later work does not delay the client. */
     public void end() {
-        if (!isOver) {
+        if (!stopped) {
             waitFor(null);
-            isOver = true;
+            stopped = true;
             longest.offer(nanos);
         }
     }

@@ -17,7 +17,7 @@ import java.util.List;
  */
 public record WriteAnswer(String key, Versioned versioned, HybridTimestamp timestamp, QuorumResult quorumResult) {
     /** The response for a write that a later one has already replaced. It shows its own value, with an ETag that never matches. */
-    public static WriteAnswer replacedAtOnce(
+    public static WriteAnswer superseded(
             String key,
             Value valueOrNull,
             Attributes attributes,

@@ -69,23 +69,24 @@ public record WriteRequest(
         validateOptions(kind, options);
         Invariant.check(kind.hasValue() == (value != null), "a value if and only if PUT or REWRITE", kind);
         Invariant.check((kind == Kind.REWRITE) == (rewrittenDot != null), "a dot if and only if REWRITE", kind);
-        Invariant.check((kind == Kind.ADD) == options.says(RequestFields.ADD), "\"add\" if and only if ADD", kind);
-        Invariant.check((kind == Kind.TAKE) == options.has(RequestFields.TAKE), "\"take\" if and only if TAKE", kind);
+        Invariant.check((kind == Kind.ADD) == options.contains(RequestFields.ADD), "\"add\" if and only if ADD", kind);
+        Invariant.check(
+                (kind == Kind.TAKE) == options.isTrue(RequestFields.TAKE), "\"take\" if and only if TAKE", kind);
         if (kind == Kind.DELETE || kind == Kind.TAKE) {
             Invariant.check(expiryIn(options) == null, "a delete without an expiry", options);
         }
     }
 
     private static void validateOptions(Kind kind, RequestOptions options) {
-        if (options.says(RequestFields.TTL) && options.says(RequestFields.EXPIRES)) {
+        if (options.contains(RequestFields.TTL) && options.contains(RequestFields.EXPIRES)) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST, "\"ttl\" and \"expires\" are mutually exclusive; send only one");
         }
         // Attempt and Addition validate their own fields when they are built.
         Attempt.of(options);
-        if (options.says(RequestFields.ADD)) {
+        if (options.contains(RequestFields.ADD)) {
             Addition.of(options);
-        } else if (options.says(RequestFields.MIN) || options.says(RequestFields.MAX)) {
+        } else if (options.contains(RequestFields.MIN) || options.contains(RequestFields.MAX)) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST, "\"min\" and \"max\" require \"add\", for example add=1");
         }
@@ -119,13 +120,13 @@ public record WriteRequest(
 
     /** Creates a {@link Kind#TAKE} if the options have {@code take=true}, and otherwise a {@link Kind#DELETE}. */
     public static WriteRequest delete(String key, RequestOptions options, long deadlineNanos) {
-        Kind kind = options.has(RequestFields.TAKE) ? Kind.TAKE : Kind.DELETE;
+        Kind kind = options.isTrue(RequestFields.TAKE) ? Kind.TAKE : Kind.DELETE;
         return create(kind, key, null, options, deadlineNanos);
     }
 
     /** Creates an {@link Kind#ADD} if the options have {@code add}, and otherwise a {@link Kind#CHANGE_EXPIRY}. */
     public static WriteRequest patch(String key, RequestOptions options, long deadlineNanos) {
-        Kind kind = options.says(RequestFields.ADD) ? Kind.ADD : Kind.CHANGE_EXPIRY;
+        Kind kind = options.contains(RequestFields.ADD) ? Kind.ADD : Kind.CHANGE_EXPIRY;
         return create(kind, key, null, options, deadlineNanos);
     }
 
@@ -152,14 +153,23 @@ public record WriteRequest(
     }
 
     /** A copy that is rejected once its caller has given up. */
-    public WriteRequest unless(Abandonment newAbandonment) {
-        return ofCaller(newAbandonment, waits);
+    public WriteRequest withAbandonment(Abandonment newAbandonment) {
+        return withCaller(newAbandonment, waits);
     }
 
     /** A copy that is rejected once its caller has given up, and whose waits are timed. */
-    public WriteRequest ofCaller(Abandonment newAbandonment, Waits newWaits) {
+    public WriteRequest withCaller(Abandonment newAbandonment, Waits newWaits) {
         return new WriteRequest(
-                kind, key, value, attributes, rewrittenDot, options, deadlineNanos, forwarded, newAbandonment, newWaits);
+                kind,
+                key,
+                value,
+                attributes,
+                rewrittenDot,
+                options,
+                deadlineNanos,
+                forwarded,
+                newAbandonment,
+                newWaits);
     }
 
     /** The context that the client sent, or null. */
@@ -173,12 +183,12 @@ public record WriteRequest(
     }
 
     /** The timestamps that the store may give the write. For a retry, the coordinator has chosen one and made it the window's start. */
-    public Window timestamps() {
+    public Window timestampWindow() {
         Window window = options.get(RequestFields.WINDOW);
         if (window == null) {
             return Window.ANY;
         }
-        return options.has(RequestFields.FIRST) ? window : Window.exactly(window.from());
+        return options.isTrue(RequestFields.FIRST) ? window : Window.exactly(window.from());
     }
 
     /** The number of acks required, or null for the configured W. */
@@ -200,8 +210,8 @@ public record WriteRequest(
     }
 
     /** The level that all members must have reached before this may be written. */
-    public Level level() {
-        Level forOptions = keepsExpiry() ? Level.PROMISE_FLOOR : options.level();
+    public Level requiredLevel() {
+        Level forOptions = keepsExpiry() ? Level.PROMISE_FLOOR : options.requiredLevel();
         Level forAttributes = attributes.level();
         return forAttributes.compareTo(forOptions) > 0 ? forAttributes : forOptions;
     }
@@ -248,7 +258,7 @@ public record WriteRequest(
 
     /** Whether only a Paxos round can decide the request. */
     public boolean needsPaxos() {
-        return needsPaxos(options) || (options.says(RequestFields.ID) && !options.says(RequestFields.WINDOW));
+        return needsPaxos(options) || (options.contains(RequestFields.ID) && !options.contains(RequestFields.WINDOW));
     }
 
     /** Whether these options need a round even without an id. The response to such a request reveals stored data. */
@@ -258,11 +268,11 @@ public record WriteRequest(
 
     /** Whether the response to a write with these options includes the value. */
     public static boolean returnsValue(RequestOptions options) {
-        return options.has(RequestFields.RETURN_BODY) || isAddOrTake(options);
+        return options.isTrue(RequestFields.RETURN_BODY) || isAddOrTake(options);
     }
 
     private static boolean isAddOrTake(RequestOptions options) {
-        return options.get(RequestFields.ADD) != null || options.has(RequestFields.TAKE);
+        return options.get(RequestFields.ADD) != null || options.isTrue(RequestFields.TAKE);
     }
 
     /** Whether the written value or the response depends on the key's current value. */
@@ -279,10 +289,10 @@ public record WriteRequest(
      *
      * @param current the key's value, or null if it has none
      */
-    public boolean changes(Sibling current) {
+    public boolean wouldModify(Sibling current) {
         return switch (kind) {
-            case TAKE, CHANGE_EXPIRY -> current != null && holdsFor(current);
-            case PUT, DELETE, ADD, REWRITE -> holdsFor(current);
+            case TAKE, CHANGE_EXPIRY -> current != null && conditionsHold(current);
+            case PUT, DELETE, ADD, REWRITE -> conditionsHold(current);
         };
     }
 
@@ -291,10 +301,10 @@ public record WriteRequest(
      *
      * @param current the key's value, or null if it has none
      */
-    public boolean holdsFor(Sibling current) {
+    public boolean conditionsHold(Sibling current) {
         ETags match = options.get(RequestFields.IF_MATCH);
         ETags noneMatch = options.get(RequestFields.IF_NONE_MATCH);
-        return (match == null || match.names(current)) && (noneMatch == null || !noneMatch.names(current));
+        return (match == null || match.matches(current)) && (noneMatch == null || !noneMatch.matches(current));
     }
 
     /**
@@ -302,7 +312,7 @@ public record WriteRequest(
      *
      * @param state the key's state, which contains that value
      */
-    public WriteRequest repeating(Sibling current, Versioned state) {
+    public WriteRequest withCurrentValue(Sibling current, Versioned state) {
         Invariant.check(kind == Kind.CHANGE_EXPIRY, "an expiry change", kind);
         return new WriteRequest(
                 Kind.REWRITE,
@@ -318,17 +328,17 @@ public record WriteRequest(
     }
 
     /** Turns a {@link Kind#REWRITE} back into the expiry change that the client sent. Other kinds are returned unchanged. */
-    public WriteRequest asAsked() {
+    public WriteRequest withoutCurrentValue() {
         if (kind != Kind.REWRITE) {
             return this;
         }
         WriteRequest change = patch(key, options.without(RequestFields.CONTEXT), deadlineNanos)
-                .ofCaller(abandonment, waits);
+                .withCaller(abandonment, waits);
         return forwarded ? change.asForwarded() : change;
     }
 
     /** Replaces {@code ttl=keep} with the latest expiry among the state's values. */
-    public WriteRequest expiringWith(Versioned state) {
+    public WriteRequest withExpiryOf(Versioned state) {
         long millis =
                 state.values().stream().mapToLong(Sibling::expiresMillis).max().orElse(Expiry.NEVER_MILLIS);
         return withOptions(options.without(RequestFields.TTL)
@@ -336,7 +346,7 @@ public record WriteRequest(
     }
 
     /** A copy whose context covers the state. If the state is empty, the request is returned unchanged. */
-    public WriteRequest having(Versioned state) {
+    public WriteRequest withContextOf(Versioned state) {
         return state.isEmpty() ? this : withOptions(options.with(RequestFields.CONTEXT, ContextToken.of(state)));
     }
 }

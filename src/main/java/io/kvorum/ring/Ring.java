@@ -183,14 +183,14 @@ public final class Ring {
      * nodes for the last turn. Returns the nodes ordered by turn.
      */
     private List<String> walk(int from, int turns, int early, int late) {
-        List<String> met = new ArrayList<>();
+        List<String> visited = new ArrayList<>();
         Map<String, Integer> metInZone = new HashMap<>();
         Map<String, Integer> turnOf = new LinkedHashMap<>();
         int inLastTurn = 0;
         for (int i = from; turnOf.size() < early + late; i = i + 1 == positions.length ? 0 : i + 1) {
             String node = tokens.get(i).node();
-            if (!met.contains(node)) {
-                met.add(node);
+            if (!visited.contains(node)) {
+                visited.add(node);
                 int turn = metInZone.merge(members.zoneOf(node), 1, Integer::sum);
                 if (turn < turns || (turn == turns && inLastTurn++ < late)) {
                     turnOf.put(node, turn);

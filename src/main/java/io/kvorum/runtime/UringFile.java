@@ -173,7 +173,7 @@ final class UringFile implements IoUringIoHandle {
         over = null;
         if (result == length) {
             state = State.READY;
-            owner.accept(told::landed);
+            owner.accept(told::completed);
         } else if (result >= 0) {
             refuse("only " + result + " of " + length + " bytes were written");
             owner.accept(told::refused);

@@ -17,7 +17,7 @@ public enum Attribute {
     /**
      * On a sibling: how often the value's expiry was changed without a new timestamp; see {@link Sibling#compareTo}.
      */
-    END_CHANGES("endChanges", Level.LISTS_AND_EXPIRY),
+    EXPIRY_CHANGES("endChanges", Level.LISTS_AND_EXPIRY),
     /**
      * On a sibling: marks the value as a JSON document rather than text. The encodings of a record treat this as an
      * ordinary attribute, but {@link Value} has the flag too, and {@link Sibling} keeps the two in agreement.

@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * <pre>,"expires":"1763846033123","round":"7"</pre>
  *
  * <p>Every encoding of a record copies these bytes unchanged, so a node stores and replicates even the attributes that
- * it does not know. Two rules give each set of attributes exactly one encoding. A name has 1 to {@value #LONGEST_NAME}
+ * it does not know. Two rules give each set of attributes exactly one encoding. A name has 1 to {@value #MAX_NAME_LENGTH}
  * ASCII letters and digits, and begins with a lowercase letter. A text has only characters that need no escape in JSON:
  * space to {@code ~}, except quotes and backslashes. Any other content must be encoded, for example in base64.
  *
@@ -28,9 +28,9 @@ public final class Attributes {
 
     private static final Attribute[] KNOWN = Attribute.values();
 
-    private static final int LONGEST_NAME = 32;
-    private static final int LONGEST_NUMBER = 18;
-    private static final byte[] END_CHANGES = Attribute.END_CHANGES.fieldBytes();
+    private static final int MAX_NAME_LENGTH = 32;
+    private static final int MAX_DIGITS = 18;
+    private static final byte[] EXPIRY_CHANGES = Attribute.EXPIRY_CHANGES.fieldBytes();
     private static final byte[] EXPIRES = Attribute.EXPIRES.fieldBytes();
     private static final byte[] JSON = Attribute.JSON.fieldBytes();
     private static final Attributes DOCUMENT = of(Map.of(Attribute.JSON.field(), "true"));
@@ -73,7 +73,7 @@ public final class Attributes {
             throw new IllegalArgumentException("the attribute name \"" + name + "\" is reserved");
         }
         if (!isName(bytes, 0, bytes.length)) {
-            throw new IllegalArgumentException("an attribute name must be 1 to " + LONGEST_NAME
+            throw new IllegalArgumentException("an attribute name must be 1 to " + MAX_NAME_LENGTH
                     + " alphanumeric characters starting with a lowercase letter, got \"" + name + "\"");
         }
     }
@@ -87,7 +87,7 @@ public final class Attributes {
     }
 
     private static boolean isName(byte[] bytes, int from, int to) {
-        if (from == to || to - from > LONGEST_NAME || bytes[from] < 'a' || bytes[from] > 'z') {
+        if (from == to || to - from > MAX_NAME_LENGTH || bytes[from] < 'a' || bytes[from] > 'z') {
             return false;
         }
         for (int i = from; i < to; i++) {
@@ -110,7 +110,7 @@ public final class Attributes {
     public static Attributes parse(String text) {
         byte[] fields = text.getBytes(StandardCharsets.UTF_8);
         // The copy is padded because the scan may read a few bytes past its limit.
-        if (end(Arrays.copyOf(fields, fields.length + 3), 0, fields.length) != fields.length) {
+        if (findEnd(Arrays.copyOf(fields, fields.length + 3), 0, fields.length) != fields.length) {
             throw new IllegalArgumentException("cannot parse the record attributes " + text);
         }
         return ofFields(fields, 0, fields.length);
@@ -122,7 +122,7 @@ public final class Attributes {
     }
 
     /** These attributes plus the ones that follow from the value itself. */
-    Attributes and(Value value) {
+    Attributes withImpliedBy(Value value) {
         if (isEmpty()) {
             return of(value);
         }
@@ -130,18 +130,18 @@ public final class Attributes {
     }
 
     /** Whether these attributes mark their sibling's value as a JSON document. */
-    boolean sayJson() {
-        return textOf(JSON, fields, 0, fields.length) >= 0;
+    boolean marksJson() {
+        return indexOfText(JSON, fields, 0, fields.length) >= 0;
     }
 
     /** Whether these attributes mark their sibling as written by a Paxos round. */
-    boolean sayRound() {
-        return textOf(ROUND, fields, 0, fields.length) >= 0;
+    boolean hasPaxosRound() {
+        return indexOfText(ROUND, fields, 0, fields.length) >= 0;
     }
 
     /** Whether the key attributes encoded in the byte range include a promise. */
-    public static boolean sayPromised(byte[] bytes, int from, int to) {
-        return textOf(PROMISED, bytes, from, to) >= 0;
+    public static boolean hasPromise(byte[] bytes, int from, int to) {
+        return indexOfText(PROMISED, bytes, from, to) >= 0;
     }
 
     /**
@@ -149,7 +149,7 @@ public final class Attributes {
      * {@linkplain Receipts#areWorthStripping worth stripping}, and true that they may.
      */
     public static boolean mayHaveReceiptsToStrip(byte[] bytes, int from, int to) {
-        int text = textOf(Attribute.RECEIPTS.fieldBytes(), bytes, from, to);
+        int text = indexOfText(Attribute.RECEIPTS.fieldBytes(), bytes, from, to);
         return text >= 0 && !ReceiptsCodec.isOneBareReceipt(bytes, text, ByteScan.plainEnd(bytes, text, to));
     }
 
@@ -164,12 +164,12 @@ public final class Attributes {
     }
 
     boolean has(Attribute attribute) {
-        return textOf(attribute.fieldBytes(), fields, 0, fields.length) >= 0;
+        return indexOfText(attribute.fieldBytes(), fields, 0, fields.length) >= 0;
     }
 
     /** The attribute's text, or null if the attribute is absent. */
     String text(Attribute attribute) {
-        int text = textOf(attribute.fieldBytes(), fields, 0, fields.length);
+        int text = indexOfText(attribute.fieldBytes(), fields, 0, fields.length);
         return text < 0
                 ? null
                 : new String(
@@ -197,7 +197,7 @@ public final class Attributes {
      * @param to the limit of the scan. The array must extend past it, as a line does with its checksum
      * @return the index after the last attribute, or -1 if the encoding is not canonical
      */
-    static int end(byte[] line, int from, int to) {
+    static int findEnd(byte[] line, int from, int to) {
         int at = from;
         int lastName = 0;
         int lastNameEnd = 0;
@@ -254,7 +254,7 @@ public final class Attributes {
     }
 
     public Attributes without(Attribute attribute) {
-        return textOf(attribute.fieldBytes(), fields, 0, fields.length) < 0 ? this : replacing(attribute, "");
+        return indexOfText(attribute.fieldBytes(), fields, 0, fields.length) < 0 ? this : replacing(attribute, "");
     }
 
     /**
@@ -282,7 +282,7 @@ public final class Attributes {
     /** Whether this attribute is present and no other is. */
     private boolean isOnly(Attribute attribute) {
         byte[] name = attribute.fieldBytes();
-        int text = textOf(name, fields, 0, fields.length);
+        int text = indexOfText(name, fields, 0, fields.length);
         return text == name.length + ",\"\":\"".length()
                 && ByteScan.plainEnd(fields, text, fields.length) == fields.length - 1;
     }
@@ -306,13 +306,13 @@ public final class Attributes {
         return millis(Attribute.PLAIN_UNTIL.fieldBytes(), fields, 0, fields.length, 0);
     }
 
-    private static long millis(byte[] name, byte[] bytes, int from, int to, long without) {
-        int text = textOf(name, bytes, from, to);
-        return text < 0 ? without : number(bytes, text, ByteScan.plainEnd(bytes, text, to));
+    private static long millis(byte[] name, byte[] bytes, int from, int to, long ifAbsent) {
+        int text = indexOfText(name, bytes, from, to);
+        return text < 0 ? ifAbsent : parseNumber(bytes, text, ByteScan.plainEnd(bytes, text, to));
     }
 
     /** The index at which the named attribute's text begins, or -1 if the attribute is absent. */
-    private static int textOf(byte[] name, byte[] bytes, int from, int to) {
+    private static int indexOfText(byte[] name, byte[] bytes, int from, int to) {
         int at = from;
         while (at < to) {
             int nameEnd = ByteScan.plainEnd(bytes, at + 2, to);
@@ -327,10 +327,10 @@ public final class Attributes {
     /**
      * Parses a number. A malformed one means "never", because keeping a value too long does less harm than losing it.
      */
-    private static long number(byte[] bytes, int from, int to) {
+    private static long parseNumber(byte[] bytes, int from, int to) {
         long number = 0;
         for (int i = from; i < to; i++) {
-            if (bytes[i] < '0' || bytes[i] > '9' || i - from >= LONGEST_NUMBER) {
+            if (bytes[i] < '0' || bytes[i] > '9' || i - from >= MAX_DIGITS) {
                 return Expiry.NEVER_MILLIS;
             }
             number = 10 * number + bytes[i] - '0';
@@ -338,20 +338,20 @@ public final class Attributes {
         return from < to ? number : Expiry.NEVER_MILLIS;
     }
 
-    /** The count in {@link Attribute#END_CHANGES}; 0 if the attribute is absent. */
-    long endChanges() {
-        int text = isEmpty() ? -1 : textOf(END_CHANGES, fields, 0, fields.length);
-        return text < 0 ? 0 : number(fields, text, ByteScan.plainEnd(fields, text, fields.length));
+    /** The count in {@link Attribute#EXPIRY_CHANGES}; 0 if the attribute is absent. */
+    long expiryChanges() {
+        int text = isEmpty() ? -1 : indexOfText(EXPIRY_CHANGES, fields, 0, fields.length);
+        return text < 0 ? 0 : parseNumber(fields, text, ByteScan.plainEnd(fields, text, fields.length));
     }
 
     /**
      * These attributes after a change of the value's expiry. The count of changes grows if the value keeps its
      * timestamp, and is dropped otherwise.
      */
-    public Attributes afterChange(boolean sameTimestamp) {
+    public Attributes afterExpiryChange(boolean sameTimestamp) {
         return sameTimestamp
-                ? with(Attribute.END_CHANGES, Long.toString(endChanges() + 1))
-                : without(Attribute.END_CHANGES);
+                ? with(Attribute.EXPIRY_CHANGES, Long.toString(expiryChanges() + 1))
+                : without(Attribute.EXPIRY_CHANGES);
     }
 
     /** The level that the cluster must have reached before a node may write these attributes. */
@@ -362,7 +362,8 @@ public final class Attributes {
         // This is a hot path: it runs for every record that arrives from another node.
         Level level = Level.ATTRIBUTES;
         for (int i = KNOWN.length - 1; i >= 0; i--) {
-            if (KNOWN[i].since().compareTo(level) > 0 && textOf(KNOWN[i].fieldBytes(), fields, 0, fields.length) >= 0) {
+            if (KNOWN[i].since().compareTo(level) > 0
+                    && indexOfText(KNOWN[i].fieldBytes(), fields, 0, fields.length) >= 0) {
                 level = KNOWN[i].since();
             }
         }
@@ -374,7 +375,7 @@ public final class Attributes {
      * by length and then by bytes, so numbers and timestamps only grow. The merge is commutative, associative and
      * idempotent, whatever the names mean.
      */
-    Attributes join(Attributes other) {
+    Attributes merge(Attributes other) {
         if (other.isEmpty() || equals(other)) {
             return this;
         }
@@ -385,9 +386,9 @@ public final class Attributes {
             // A shortcut for a common case: every round gets here at each replica that it did not ask for a promise.
             return Arrays.compare(fields, other.fields) >= 0 ? this : other;
         }
-        SortedMap<String, String> joined = texts();
-        other.texts().forEach((name, text) -> joined.merge(name, text, Attributes::greater));
-        return of(joined);
+        SortedMap<String, String> merged = texts();
+        other.texts().forEach((name, text) -> merged.merge(name, text, Attributes::greater));
+        return of(merged);
     }
 
     private static String greater(String a, String b) {

@@ -80,11 +80,11 @@ public final class DurationText {
 
     /** Like {@link #millis}, in nanoseconds and exact. */
     public static Optional<BigDecimal> nanos(String text, TimeUnit bare) {
-        String said = text.strip().toLowerCase(Locale.ROOT);
-        if (BARE.matcher(said).matches()) {
-            return Optional.of(times(said, bare.toNanos(1)));
+        String normalized = text.strip().toLowerCase(Locale.ROOT);
+        if (BARE.matcher(normalized).matches()) {
+            return Optional.of(times(normalized, bare.toNanos(1)));
         }
-        return Optional.ofNullable(said.startsWith("p") ? isoNanos(said) : nanosOfParts(said));
+        return Optional.ofNullable(normalized.startsWith("p") ? isoNanos(normalized) : nanosOfParts(normalized));
     }
 
     /**

@@ -273,7 +273,7 @@ public final class FastLine extends FastReader {
 
     private void skipAttributes() {
         if (isNext(',')) {
-            at = Attributes.end(json, at, keyAttributesTo());
+            at = Attributes.findEnd(json, at, keyAttributesTo());
             require(at > 0);
         }
     }

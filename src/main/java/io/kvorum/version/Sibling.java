@@ -22,8 +22,8 @@ public record Sibling(Dot dot, HybridTimestamp timestamp, Value value, Attribute
         Objects.requireNonNull(dot, "dot");
         Objects.requireNonNull(timestamp, "timestamp");
         Objects.requireNonNull(attributes, "attributes");
-        if (value != null && value.isJson() != attributes.sayJson()) {
-            attributes = attributes.and(value);
+        if (value != null && value.isJson() != attributes.marksJson()) {
+            attributes = attributes.withImpliedBy(value);
             value = new Value(value.bytes(), value.contentType(), true);
         }
     }
@@ -48,7 +48,7 @@ public record Sibling(Dot dot, HybridTimestamp timestamp, Value value, Attribute
      * timestamp.
      */
     public boolean isOfRound() {
-        return attributes.sayRound();
+        return attributes.hasPaxosRound();
     }
 
     /** This sibling as the round with the given ballot writes it. */
@@ -74,16 +74,18 @@ public record Sibling(Dot dot, HybridTimestamp timestamp, Value value, Attribute
      */
     boolean saysTheSameAs(Sibling other) {
         return Objects.equals(value, other.value)
-                && (attributes.equals(other.attributes) || (ends() == other.ends() && said().equals(other.said())));
+                && (attributes.equals(other.attributes)
+                        || (hasExpiry() == other.hasExpiry()
+                                && attributesWithoutExpiry().equals(other.attributesWithoutExpiry())));
     }
 
-    private boolean ends() {
+    private boolean hasExpiry() {
         return expiresMillis() != Expiry.NEVER_MILLIS;
     }
 
     /** The attributes, except for those about expiry. */
-    private Attributes said() {
-        return attributes.without(Attribute.EXPIRES).without(Attribute.END_CHANGES);
+    private Attributes attributesWithoutExpiry() {
+        return attributes.without(Attribute.EXPIRES).without(Attribute.EXPIRY_CHANGES);
     }
 
     @Override
@@ -95,7 +97,7 @@ public record Sibling(Dot dot, HybridTimestamp timestamp, Value value, Attribute
         if (isOfRound() != other.isOfRound()) {
             return isOfRound() ? 1 : -1;
         }
-        int byChanges = Long.compare(attributes.endChanges(), other.attributes.endChanges());
+        int byChanges = Long.compare(attributes.expiryChanges(), other.attributes.expiryChanges());
         if (byChanges != 0) {
             return byChanges;
         }

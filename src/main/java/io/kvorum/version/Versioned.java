@@ -343,7 +343,7 @@ public final class Versioned {
             }
         }
         Versioned merged = settled(context.join(other.context), kept, policy)
-                .remembering(attributes.join(other.attributes), siblings, other.siblings);
+                .remembering(attributes.merge(other.attributes), siblings, other.siblings);
         return merged.equals(this) ? this : merged.equals(other) ? other : merged;
     }
 
@@ -356,7 +356,7 @@ public final class Versioned {
         Versioned merged = new Versioned(
                         context.join(other.context),
                         last == null ? List.of() : List.of(last),
-                        attributes.join(other.attributes).without(Attribute.NEEDED_UNTIL))
+                        attributes.merge(other.attributes).without(Attribute.NEEDED_UNTIL))
                 .withoutPassedBarrier();
         return merged.equals(this) ? this : merged.equals(other) ? other : merged;
     }

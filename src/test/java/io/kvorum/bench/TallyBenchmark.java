@@ -69,11 +69,11 @@ public class TallyBenchmark {
 
     private static RepairPlan read(Record first, Record second, Blackhole hole) {
         ReadTally tally = new ReadTally("key", REPLICAS, 2, ConflictPolicy.LWW);
-        tally.answered("node1", first);
-        tally.answered("node2", second);
+        tally.responded("node1", first);
+        tally.responded("node2", second);
         hole.consume(tally.verdict());
         hole.consume(tally.merged());
-        hole.consume(tally.answeredBy());
+        hole.consume(tally.responders());
         return tally.repairPlan();
     }
 }

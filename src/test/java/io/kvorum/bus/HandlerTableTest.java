@@ -19,15 +19,15 @@ class HandlerTableTest {
 
     @Test
     void each_kind_of_question_has_its_own_handler() {
-        assertThat(table.answer(new Length("key")).result()).isEqualTo(3);
-        assertThat(table.answer(new Twice("key")).result()).isEqualTo("keykey");
+        assertThat(table.dispatch(new Length("key")).result()).isEqualTo(3);
+        assertThat(table.dispatch(new Twice("key")).result()).isEqualTo("keykey");
     }
 
     @Test
     void question_without_a_handler_is_refused_by_name() {
-        assertThat(table.knows(new Length("key"))).isTrue();
-        assertThat(table.knows(new Unknown())).isFalse();
-        assertThatThrownBy(() -> table.answer(new Unknown()))
+        assertThat(table.handles(new Length("key"))).isTrue();
+        assertThat(table.handles(new Unknown())).isFalse();
+        assertThatThrownBy(() -> table.dispatch(new Unknown()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("The test does not understand")
                 .hasMessageContaining("Unknown");

@@ -1,7 +1,7 @@
 package io.kvorum.bus;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.FailureCode;
@@ -41,7 +41,7 @@ class VertxBusTest {
     }
 
     private void assertFails(Future<?> asked, FailureCode code) {
-        assertThat(failure(asked, KvorumException.class).code()).isEqualTo(code);
+        assertThat(awaitFailure(asked, KvorumException.class).code()).isEqualTo(code);
     }
 
     @Test
@@ -130,7 +130,7 @@ class VertxBusTest {
         AtomicInteger heard = new AtomicInteger();
         bus.serve("count", question -> Future.succeededFuture(new Message(String.valueOf(heard.getAndIncrement()))));
 
-        List<Future<Message>> asked = askAtOnce(VertxBus.MAX_GATHERED + 1, i -> bus.ask("count", MESSAGE, LONG));
+        List<Future<Message>> asked = askAtOnce(VertxBus.MAX_BATCH_SIZE + 1, i -> bus.ask("count", MESSAGE, LONG));
 
         for (int i = 0; i < asked.size(); i++) {
             assertThat(await(asked.get(i)).text()).isEqualTo(String.valueOf(i));

@@ -44,7 +44,7 @@ class VertxBusThreadsTest {
     @Test
     void every_question_gets_its_own_answer() throws Exception {
         bus.serve("echo", Future::succeededFuture);
-        Threads.together(ASKERS, asker -> {
+        Threads.runConcurrently(ASKERS, asker -> {
             List<Future<?>> own = new ArrayList<>();
             for (int i = 0; i < EACH; i++) {
                 Numbered question = new Numbered(asker, i);
@@ -60,7 +60,7 @@ class VertxBusThreadsTest {
     @Test
     void every_question_that_nobody_answers_ends_whoever_asked_beside_it() throws Exception {
         bus.serve("silent", question -> Promise.promise().future());
-        Threads.together(ASKERS, asker -> {
+        Threads.runConcurrently(ASKERS, asker -> {
             List<Future<?>> own = new ArrayList<>();
             for (int i = 0; i < EACH; i++) {
                 own.add(bus.ask("silent", new Numbered(asker, i), 1));

@@ -108,7 +108,7 @@ class ChartIT {
         Path accounts = directory.resolve(namespace + "-accounts.json");
         String token =
                 new TestAccounts(accounts).bearer("admin", null, Rights.ALL).substring("Bearer ".length());
-        NodeApi trusting = NodeApi.onLoopback(0).overTls(authority.context(null));
+        NodeApi trusting = NodeApi.onLoopback(0).overTls(authority.clientContext(null));
         try (Release release = new Release(
                 plane,
                 directory.resolve(namespace),
@@ -122,7 +122,7 @@ class ChartIT {
             issueCertificate(release, authority);
             release.complete(install);
             release.awaitHealthy(3);
-            assertThat(kubelet.node(0).ask("/cluster/nodes").body().findValuesAsText("zone"))
+            assertThat(kubelet.node(0).getPath("/cluster/nodes").body().findValuesAsText("zone"))
                     .contains("a", "b", "c");
             assertThat(kubelet.node(0).withToken(null).get("k").status()).isEqualTo(401);
             assertThat(release.get("", "pods").findValuesAsText("serviceAccountName"))

@@ -58,7 +58,7 @@ final class ControlPlane implements AutoCloseable {
     }
 
     void start() throws IOException {
-        List<Integer> ports = FreePorts.some(3);
+        List<Integer> ports = FreePorts.allocate(3);
         String etcd = "http://127.0.0.1:" + ports.get(0);
         String server = "https://127.0.0.1:" + ports.get(1);
         String token = UUID.randomUUID().toString();
@@ -92,12 +92,14 @@ final class ControlPlane implements AutoCloseable {
                 "--service-account-key-file=" + issued.certificate(),
                 "--service-account-signing-key-file=" + issued.key(),
                 "--service-account-issuer=" + server);
-        api = NodeApi.onLoopback(ports.get(1)).overTls(authority.context(null)).withToken(token);
+        api = NodeApi.onLoopback(ports.get(1))
+                .overTls(authority.clientContext(null))
+                .withToken(token);
         Awaitility.await("the API server").atMost(PATIENCE).until(() -> {
             assertThat(apiServer.process().isAlive())
                     .as(Files.readString(apiServer.errors()))
                     .isTrue();
-            return api.ask("/readyz").status() == 200;
+            return api.getPath("/readyz").status() == 200;
         });
         defineKinds("cert-manager.io", "Certificate", "Issuer");
         defineKinds("monitoring.coreos.com", "ServiceMonitor", "PrometheusRule");
@@ -138,13 +140,13 @@ final class ControlPlane implements AutoCloseable {
 
     /** A missing node if there is no such resource. */
     JsonNode get(String path) {
-        NodeApi.Answer answer = api.call("GET", path, null, PATIENCE);
+        NodeApi.Response answer = api.call("GET", path, null, PATIENCE);
         assertThat(answer.status()).as(answer.text()).isIn(200, 404);
         return answer.status() == 200 ? answer.body() : JSON.missingNode();
     }
 
     void create(String path, Object resource) {
-        NodeApi.Answer answer = api.call("POST", path, JSON.valueToTree(resource), PATIENCE);
+        NodeApi.Response answer = api.call("POST", path, JSON.valueToTree(resource), PATIENCE);
         assertThat(answer.status()).as(answer.text()).isEqualTo(201);
     }
 
@@ -153,7 +155,7 @@ final class ControlPlane implements AutoCloseable {
         String path = collection + "/" + nameOf(resource) + "/status";
         JsonNode patch = JSON.valueToTree(Map.of(
                 "metadata", Map.of("resourceVersion", resource.at("/metadata/resourceVersion")), "status", status));
-        NodeApi.Answer answer =
+        NodeApi.Response answer =
                 api.call("PATCH", path, Map.of("Content-Type", "application/merge-patch+json"), patch, PATIENCE);
         assertThat(answer.status()).as(answer.text()).isIn(200, 404, 409);
         return answer.status() == 200;

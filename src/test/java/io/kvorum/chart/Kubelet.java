@@ -158,7 +158,7 @@ final class Kubelet implements AutoCloseable {
     }
 
     private void updateEndpoints() {
-        clients.use(nodes().stream()
+        clients.routeTo(nodes().stream()
                 .filter(pod -> !isPaused && pod.isReady())
                 .map(pod -> client.apply(pod.endpoint()))
                 .toList());

@@ -50,7 +50,9 @@ final class Pod {
     }
 
     private boolean passes(String probe) {
-        return probed.ask(container().path(probe).at("/httpGet/path").asText()).status() == 200;
+        return probed.getPath(container().path(probe).at("/httpGet/path").asText())
+                        .status()
+                == 200;
     }
 
     String name() {

@@ -23,7 +23,7 @@ final class Release implements AutoCloseable {
     /** All pods share the processors of one machine, and no request is to fail merely because others start. */
     private static final String PATIENT = "config.quorum.timeoutMs=15000,config.quorum.peerTimeoutMs=10000";
 
-    private final String values = "--set=" + PATIENT + ",config.log.requests=errors,port=" + FreePorts.row(1);
+    private final String values = "--set=" + PATIENT + ",config.log.requests=errors,port=" + FreePorts.allocateRange(1);
     private final ControlPlane plane;
     private final String namespace;
     private final Containers containers;

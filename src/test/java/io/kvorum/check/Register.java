@@ -19,7 +19,7 @@ public final class Register {
     private final long slackMillis;
     private final List<Call> calls = new ArrayList<>();
     /** Definite answers, in the order in which they came. */
-    private final List<Told> heard = new ArrayList<>();
+    private final List<RegisterResult> heard = new ArrayList<>();
 
     private int underWay;
     private long purgedNanos = Long.MIN_VALUE;
@@ -36,14 +36,14 @@ public final class Register {
 
     /** One request. Its outcome is unknown until it is answered. */
     public final class Call {
-        private final Asked asked;
+        private final RegisterOperation asked;
         private final long began = nanos.getAsLong();
         private long ended;
         private boolean repeatable;
         private boolean mayApplyAgain;
-        private Told told = Told.UNKNOWN;
+        private RegisterResult told = RegisterResult.UNKNOWN;
 
-        private Call(Asked asked) {
+        private Call(RegisterOperation asked) {
             this.asked = asked;
         }
 
@@ -51,7 +51,7 @@ public final class Register {
             return Register.this;
         }
 
-        public Asked asked() {
+        public RegisterOperation asked() {
             return asked;
         }
 
@@ -71,22 +71,23 @@ public final class Register {
         }
 
         private JsonObject earlierAttempt() {
-            return toJson().put("outcome", Told.Outcome.UNKNOWN.name()).putNull("etag");
+            return toJson().put("outcome", RegisterResult.Outcome.UNKNOWN.name())
+                    .putNull("etag");
         }
 
         private boolean isTake() {
-            return asked.verb() == Asked.Verb.TAKE && told.isWritten();
+            return asked.verb() == RegisterOperation.Verb.TAKE && told.isWritten();
         }
 
         /** To be called once. */
-        public void answered(Told answer) {
+        public void answered(RegisterResult answer) {
             synchronized (Register.this) {
                 underWay--;
                 ended = nanos.getAsLong();
                 told = answer;
                 if (answer.isDefinite()) {
                     heard.add(answer);
-                } else if (asked.isRead() || answer.equals(Told.NOTHING)) {
+                } else if (asked.isRead() || answer.equals(RegisterResult.NOTHING)) {
                     calls.remove(this);
                 }
             }
@@ -102,7 +103,8 @@ public final class Register {
         }
 
         private JsonObject toJson() {
-            Told.Outcome judged = calls.stream().anyMatch(this::mayLoseTo) ? Told.Outcome.UNKNOWN : told.outcome();
+            RegisterResult.Outcome judged =
+                    calls.stream().anyMatch(this::mayLoseTo) ? RegisterResult.Outcome.UNKNOWN : told.outcome();
             JsonObject json = new JsonObject()
                     .put("began", began)
                     .put("ended", ended)
@@ -111,10 +113,10 @@ public final class Register {
                     .put("etag", told.etag())
                     .put("ifAbsent", asked.ifAbsent())
                     .put("ifMatch", asked.ifMatch())
-                    .put("keepsValue", asked.verb() == Asked.Verb.PATCH)
-                    .put("keepsTTL", asked.verb() == Asked.Verb.KEEP)
-                    .put("takes", asked.verb() == Asked.Verb.TAKE);
-            if (asked.verb() == Asked.Verb.ADD) {
+                    .put("keepsValue", asked.verb() == RegisterOperation.Verb.PATCH)
+                    .put("keepsTTL", asked.verb() == RegisterOperation.Verb.KEEP)
+                    .put("takes", asked.verb() == RegisterOperation.Verb.TAKE);
+            if (asked.verb() == RegisterOperation.Verb.ADD) {
                 json.put("add", asked.amount()).put("max", asked.max());
             }
             if (asked.ttlMillis() > 0) {
@@ -128,7 +130,7 @@ public final class Register {
         return key;
     }
 
-    public synchronized Call begin(Asked asked) {
+    public synchronized Call begin(RegisterOperation asked) {
         Call call = new Call(asked);
         calls.add(call);
         underWay++;
@@ -166,8 +168,8 @@ public final class Register {
     }
 
     /** The definite answer that came so many before the last one. */
-    synchronized Told heard(int ago) {
-        return ago < heard.size() ? heard.get(heard.size() - 1 - ago) : Told.ABSENT;
+    synchronized RegisterResult heard(int ago) {
+        return ago < heard.size() ? heard.get(heard.size() - 1 - ago) : RegisterResult.ABSENT;
     }
 
     /** The calls as the checker reads them. A read that is still under way tells nothing. */
@@ -202,7 +204,7 @@ public final class Register {
 
     private static boolean replaces(Call write, Call shown) {
         return write.told.isWritten()
-                && write.asked.verb() != Asked.Verb.PATCH
+                && write.asked.verb() != RegisterOperation.Verb.PATCH
                 && write.asked.ifMatch() != null
                 && write.asked.ifMatch().equals(shown.told.etag());
     }

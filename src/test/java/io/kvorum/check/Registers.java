@@ -71,35 +71,40 @@ public final class Registers {
         return full ? null : register.begin(draw(register, random));
     }
 
-    private Asked draw(Register register, Random random) {
+    private RegisterOperation draw(Register register, Random random) {
         // Numbers that lie far apart, so that no sum looks like the value of another write.
         String value = Integer.toString(++values * 1_000);
-        Told seen = register.heard(random.nextInt(6) == 0 ? random.nextInt(5) : 0);
+        RegisterResult seen = register.heard(random.nextInt(6) == 0 ? random.nextInt(5) : 0);
         // From a millisecond to sixteen seconds, so that values end inside rounds as well as during faults.
         boolean shortLived = someAreShortLived && all.indexOf(register) % 2 == 0;
         long ttl = random.nextInt(5) == 0 || shortLived ? 1L << random.nextInt(15) : 0;
         // The first round of a key is to meet plain writes often.
         if (random.nextInt(register.isReserved() ? 7 : 3) == 0 && (register.isReserved() || !shortLived)) {
-            return random.nextInt(4) == 0 ? Asked.DELETE : Asked.put(value).lasting(ttl);
+            return random.nextInt(4) == 0
+                    ? RegisterOperation.DELETE
+                    : RegisterOperation.put(value).lasting(ttl);
         }
         return switch (random.nextInt(17)) {
-            case 0, 1, 2 -> Asked.READ;
-            case 3 -> Asked.GET;
-            case 4 -> Asked.create(value).lasting(ttl);
-            case 5, 6 -> seen.etag() == null ? Asked.create(value) : Asked.remove(seen.etag());
-            case 7 -> seen.etag() == null ? Asked.READ : Asked.changeExpiry(seen.etag(), ttl);
+            case 0, 1, 2 -> RegisterOperation.READ;
+            case 3 -> RegisterOperation.GET;
+            case 4 -> RegisterOperation.create(value).lasting(ttl);
+            case 5, 6 -> seen.etag() == null ? RegisterOperation.create(value) : RegisterOperation.remove(seen.etag());
+            case 7 -> seen.etag() == null ? RegisterOperation.READ : RegisterOperation.changeExpiry(seen.etag(), ttl);
             case 8, 9, 10 -> add(seen, random).lasting(ttl);
-            case 11 -> Asked.TAKE;
-            case 12 -> shortLived && seen.etag() == null ? Asked.TAKE : Asked.keepingExpiry(value);
-            default -> Asked.after(seen, value).lasting(ttl);
+            case 11 -> RegisterOperation.TAKE;
+            case 12 ->
+                shortLived && seen.etag() == null ? RegisterOperation.TAKE : RegisterOperation.keepingExpiry(value);
+            default -> RegisterOperation.after(seen, value).lasting(ttl);
         };
     }
 
     /** Half of all adds have a bound near the number that was last seen. */
-    private static Asked add(Told seen, Random random) {
+    private static RegisterOperation add(RegisterResult seen, Random random) {
         long amount = 1L + random.nextInt(9);
         long near = seen.value() == null ? 0 : Long.parseLong(seen.value());
-        return random.nextBoolean() ? Asked.add(amount) : Asked.add(amount, near + random.nextInt(20));
+        return random.nextBoolean()
+                ? RegisterOperation.add(amount)
+                : RegisterOperation.add(amount, near + random.nextInt(20));
     }
 
     /** See {@link Register#purged}. Other keys are ignored. */

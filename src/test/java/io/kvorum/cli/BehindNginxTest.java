@@ -1,7 +1,7 @@
 package io.kvorum.cli;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -85,7 +85,7 @@ class BehindNginxTest {
     }
 
     private void behindALimitOf16KiB() throws IOException {
-        behind(Nginx.with(directory, "client_max_body_size 16k; proxy_pass http://" + node() + ";"));
+        behind(Nginx.withDirectives(directory, "client_max_body_size 16k; proxy_pass http://" + node() + ";"));
     }
 
     @AfterEach
@@ -109,7 +109,7 @@ class BehindNginxTest {
 
     @Test
     void a_proxy_that_tidies_paths_hits_no_other_key() throws IOException {
-        behind(Nginx.with(directory, "proxy_pass http://" + node() + "/;"));
+        behind(Nginx.withDirectives(directory, "proxy_pass http://" + node() + "/;"));
         TIDY.forEach(key -> await(client.put(key, key)));
         RawClient raw = RawClient.http(NODE.vertx(), options);
 
@@ -121,7 +121,7 @@ class BehindNginxTest {
                     client.expire(key, PutOptions.DEFAULT),
                     raw.owners(key),
                     raw.fetch(key))) {
-                RejectedException refusal = failure(call, RejectedException.class);
+                RejectedException refusal = awaitFailure(call, RejectedException.class);
                 assertThat(refusal.code()).as(key).contains(FailureCode.INVALID_KEY);
                 assertThat(refusal.detail()).contains("proxy_pass");
             }
@@ -132,7 +132,7 @@ class BehindNginxTest {
 
     @Test
     void the_deployed_configuration_passes_untidy_keys_on() throws IOException {
-        behind(Nginx.deployed(directory, node(), node(), node()));
+        behind(Nginx.withShippedConfig(directory, node(), node(), node()));
         for (String key : UNTIDY) {
             await(client.put(key, key));
             assertThat(stored(key)).isEqualTo(key);
@@ -141,7 +141,7 @@ class BehindNginxTest {
 
     @Test
     void a_mirror_and_a_waiting_read_work_behind_the_deployed_configuration() throws IOException {
-        behind(Nginx.deployed(directory, node(), node(), node()));
+        behind(Nginx.withShippedConfig(directory, node(), node(), node()));
         await(client.put("mirrored/old", "1"));
         KvMirror mirror = await(client.mirror("mirrored/").ready());
         assertThat(mirror.text("mirrored/old")).isEqualTo("1");
@@ -179,7 +179,8 @@ class BehindNginxTest {
     @ParameterizedTest
     @ValueSource(strings = {"return 403", "return 404", "return 302 /login"})
     void backup_and_restore_need_only_the_routes_of_keys(String refusal) throws IOException {
-        behind(Nginx.with(directory, "if ($uri !~ ^/kv) { " + refusal + "; } proxy_pass http://" + node() + ";"));
+        behind(Nginx.withDirectives(
+                directory, "if ($uri !~ ^/kv) { " + refusal + "; } proxy_pass http://" + node() + ";"));
         await(NODE.client().put("narrow:1", "saved"));
         String backup = directory.resolve("narrow.backup").toString();
         kvorum("backup", backup, "--prefix", "narrow:").succeeded();

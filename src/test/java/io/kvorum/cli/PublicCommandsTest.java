@@ -8,7 +8,7 @@ import ch.qos.logback.classic.spi.LoggingEvent;
 import io.kvorum.cli.server.Logging;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.config.LogFormat;
-import io.kvorum.testing.PublicList;
+import io.kvorum.testing.ApiBaseline;
 import io.vertx.core.json.JsonObject;
 import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
@@ -68,12 +68,13 @@ class PublicCommandsTest {
 
     @Test
     void every_command_and_flag_of_the_release_is_there() {
-        PublicList.mustBeAmong(commands().flatMap(PublicCommandsTest::lines).toList(), LIST);
+        ApiBaseline.assertStillOffered(
+                commands().flatMap(PublicCommandsTest::lines).toList(), LIST);
     }
 
     @Test
     void a_command_of_the_release_asks_for_nothing_more() {
-        List<String> released = PublicList.released(LIST);
+        List<String> released = ApiBaseline.released(LIST);
         assertThat(commands()
                         .filter(command ->
                                 released.contains(command.getCommandSpec().qualifiedName())))
@@ -91,6 +92,7 @@ class PublicCommandsTest {
         LoggingEvent event = new LoggingEvent(
                 "", context.getLogger("kvorum"), Level.WARN, "broken", new IllegalStateException("why"), null);
         byte[] line = Logging.encoder(context, LogFormat.JSON).encode(event);
-        PublicList.mustBeAmong(PublicList.members(new JsonObject(new String(line, StandardCharsets.UTF_8))), "log");
+        ApiBaseline.assertStillOffered(
+                ApiBaseline.members(new JsonObject(new String(line, StandardCharsets.UTF_8))), "log");
     }
 }

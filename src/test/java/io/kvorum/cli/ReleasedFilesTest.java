@@ -6,9 +6,9 @@ import io.kvorum.cli.terminal.Console;
 import io.kvorum.released.LwwKeys;
 import io.kvorum.released.Release;
 import io.kvorum.released.ReleasedFiles;
+import io.kvorum.testing.ApiBaseline;
 import io.kvorum.testing.Http;
 import io.kvorum.testing.NodeApi;
-import io.kvorum.testing.PublicList;
 import io.kvorum.testing.TestAccounts;
 import io.kvorum.testing.TestNodes;
 import io.vertx.core.json.Json;
@@ -98,7 +98,7 @@ class ReleasedFilesTest {
         kvorum("token", "create", "another", "--monitor", "--file", file.toString());
         JsonObject tokens = new JsonObject(pinned(release, ReleasedFiles.TOKENS));
         try (TestNodes nodes = new TestNodes(directory).with("access.accountsFile=" + file)) {
-            nodes.startUnmet("node1");
+            nodes.startWithoutAwaitingPeers("node1");
             NodeApi nobody = new NodeApi(URI.create(nodes.url("node1", "/")));
             NodeApi shop = nobody.withToken(tokens.getString("shop"));
             NodeApi root = nobody.withToken(tokens.getString("root"));
@@ -106,9 +106,9 @@ class ReleasedFilesTest {
             assertThat(shop.put("shop/cart", "apples").status()).isEqualTo(200);
             assertThat(shop.get("shop/cart").value()).isEqualTo("apples");
             assertThat(shop.get("other").status()).isEqualTo(403);
-            assertThat(shop.ask("/metrics").status()).isEqualTo(403);
+            assertThat(shop.getPath("/metrics").status()).isEqualTo(403);
             assertThat(root.get("shop/cart").value()).isEqualTo("apples");
-            assertThat(root.ask("/metrics").status()).isEqualTo(200);
+            assertThat(root.getPath("/metrics").status()).isEqualTo(200);
             assertThat(nobody.withToken(tokens.getString("gone")).get("a").status())
                     .isEqualTo(401);
             assertThat(nobody.get("a").status()).isEqualTo(401);
@@ -127,6 +127,6 @@ class ReleasedFilesTest {
     }
 
     private static Collection<String> members(String json) {
-        return PublicList.members(new JsonObject().put("list", Json.decodeValue(json)));
+        return ApiBaseline.members(new JsonObject().put("list", Json.decodeValue(json)));
     }
 }

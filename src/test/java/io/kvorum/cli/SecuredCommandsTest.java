@@ -64,7 +64,7 @@ class SecuredCommandsTest extends CliTest {
                 + Files.writeString(directory.resolve("accounts.json"), AccountsCodec.encode(accounts)));
         settings.add("quorum.timeoutMs=20000");
         nodes = new TestNodes(directory).with(settings.toArray(String[]::new));
-        nodes.startUnmet("node1");
+        nodes.startWithoutAwaitingPeers("node1");
     }
 
     @AfterAll

@@ -1,7 +1,7 @@
 package io.kvorum.client;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.FakeWatchNode.Call;
@@ -80,6 +80,6 @@ class ConnectionWatchTest {
     void a_mirror_that_no_node_serves_is_refused() {
         Future<KvMirror> complete = Future.fromCompletionStage(kv.async().mirror(ALL.timeout(Duration.ofMillis(1))));
         node.next().refuse(FailureCode.TOO_MANY_FOLLOWERS);
-        assertThat(failure(complete, UnavailableException.class).code()).contains(FailureCode.TOO_MANY_FOLLOWERS);
+        assertThat(awaitFailure(complete, UnavailableException.class).code()).contains(FailureCode.TOO_MANY_FOLLOWERS);
     }
 }

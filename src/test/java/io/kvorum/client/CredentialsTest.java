@@ -1,7 +1,7 @@
 package io.kvorum.client;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -99,7 +99,7 @@ class CredentialsTest {
         KvClient client = KvClient.http(vertx, options);
         // The second finds the endpoint in trouble, and takes another way.
         for (int i = 0; i < 2; i++) {
-            UnavailableException failure = failure(client.put("k", "v"), UnavailableException.class);
+            UnavailableException failure = awaitFailure(client.put("k", "v"), UnavailableException.class);
             assertThat(failure).hasMessageContainingAll(words).hasMessageNotContaining(SECRET);
         }
         assertThat(heard).isEmpty();
@@ -212,7 +212,7 @@ class CredentialsTest {
         KvClient client =
                 KvClient.http(vertx, plain(FailureCode.UNAUTHENTICATED).tokenFile(file));
         for (String next : List.of("second", "", "")) {
-            failure(client.get("k"), RejectedException.class);
+            awaitFailure(client.get("k"), RejectedException.class);
             Files.writeString(file, next);
         }
         assertThat(heard).containsExactly("Bearer first", "Bearer second", "Bearer second");
@@ -260,14 +260,15 @@ class CredentialsTest {
                 shared.lock("l"),
                 shared.getCounter("c").compose(counter -> counter.incrementAndGet()),
                 shared.getAsyncMap("m").compose(map -> map.put("k", "v")));
-        requests.forEach(request ->
-                assertThat(failure(request, RejectedException.class).code()).contains(code));
+        requests.forEach(request -> assertThat(
+                        awaitFailure(request, RejectedException.class).code())
+                .contains(code));
         assertThat(heard).hasSameSizeAs(requests);
     }
 
     @Test
     void the_bus_client_names_the_setting_that_turns_its_addresses_off() {
-        assertThat(failure(KvClient.eventBus(vertx, "node1").get("k"), UnavailableException.class))
+        assertThat(awaitFailure(KvClient.eventBus(vertx, "node1").get("k"), UnavailableException.class))
                 .hasMessageContaining("access.bus=false");
     }
 

@@ -1,7 +1,7 @@
 package io.kvorum.client;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.FailureCode;
@@ -52,10 +52,10 @@ class EventBusKvClientTest extends KvClientContract {
     @Test
     void a_node_that_is_not_here_is_definitely_unavailable() {
         KvClient elsewhere = KvClient.eventBus(vertx, "node2");
-        UnavailableException failed = failure(elsewhere.put("k", "v"), UnavailableException.class);
+        UnavailableException failed = awaitFailure(elsewhere.put("k", "v"), UnavailableException.class);
         assertThat(failed.code()).contains(FailureCode.UNAVAILABLE);
         assertThat(failed).hasMessageContaining("kvorum.node2.kv.put");
-        failure(elsewhere.get("k"), UnavailableException.class);
+        awaitFailure(elsewhere.get("k"), UnavailableException.class);
     }
 
     @Test
@@ -63,8 +63,8 @@ class EventBusKvClientTest extends KvClientContract {
         vertx.eventBus().consumer("kvorum.broken.kv.put", message -> message.fail(7, "broken"));
         vertx.eventBus().consumer("kvorum.broken.kv.get", message -> message.reply("text"));
         KvClient broken = KvClient.eventBus(vertx, "broken");
-        failure(broken.put("k", "v"), UnknownOutcomeException.class);
-        failure(broken.get("k"), UnavailableException.class);
+        awaitFailure(broken.put("k", "v"), UnknownOutcomeException.class);
+        awaitFailure(broken.get("k"), UnavailableException.class);
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.kvorum.client;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.Addresses;
@@ -65,7 +65,7 @@ class EventBusWatchTest {
         endWith(JsonObject.of("event", "delete", "key", "k"), "error", FailureCode.PREFIX_TOO_LARGE);
 
         heard.expect("SYNCED", "STALE", "DELETE k");
-        assertThat(failure(heard.end(), RejectedException.class).code()).contains(FailureCode.PREFIX_TOO_LARGE);
+        assertThat(awaitFailure(heard.end(), RejectedException.class).code()).contains(FailureCode.PREFIX_TOO_LARGE);
     }
 
     @Test
@@ -78,7 +78,7 @@ class EventBusWatchTest {
         await(client.close());
         poll.reply(JsonObject.of("key", "k", "found", false));
 
-        assertThat(failure(read, UnavailableException.class)).hasMessageContaining("closed");
+        assertThat(awaitFailure(read, UnavailableException.class)).hasMessageContaining("closed");
         assertThat(polls).isEmpty();
     }
 

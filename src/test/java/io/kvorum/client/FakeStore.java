@@ -1,7 +1,7 @@
 package io.kvorum.client;
 
 import io.kvorum.failure.FailureCode;
-import io.kvorum.testing.SlowDirectory;
+import io.kvorum.testing.ListingOracle;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
@@ -118,7 +118,7 @@ public final class FakeStore {
         String delimiter = request.getString("delimiter");
         List<String> keys = values.keySet().stream()
                 .filter(key -> key.startsWith(prefix))
-                .map(key -> delimiter == null ? key : SlowDirectory.nameOf(key, prefix, delimiter))
+                .map(key -> delimiter == null ? key : ListingOracle.nameOf(key, prefix, delimiter))
                 .distinct()
                 .sorted(BY_BYTES)
                 .toList();

@@ -34,7 +34,7 @@ class HangingCloseTest {
     @Test
     void a_connection_closes() {
         KvConnection connection = KvClient.connect(
-                KvClientOptions.of("127.0.0.1:" + FreePorts.some(1).get(0)));
+                KvClientOptions.of("127.0.0.1:" + FreePorts.allocate(1).get(0)));
         assertReturns(connection.vertx(), connection::close);
     }
 }

@@ -1,7 +1,7 @@
 package io.kvorum.client;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.transport.HttpTransport;
@@ -70,7 +70,7 @@ class HttpKvClientTest extends KvClientContract {
     @Test
     void a_prefix_of_the_endpoint_comes_before_the_route() {
         KvClient behindProxy = KvClient.http(vertx, KvClientOptions.of("http://" + node.endpoint() + "/store/"));
-        failure(behindProxy.get("k"), RejectedException.class);
+        awaitFailure(behindProxy.get("k"), RejectedException.class);
         assertThat(node.requests()).containsExactly("GET /store/kv/k");
         await(behindProxy.close());
     }
@@ -82,7 +82,7 @@ class HttpKvClientTest extends KvClientContract {
             sent.set(request.getHeader("X-Request-Id"));
             request.response().setStatusCode(400).end();
         });
-        UnavailableException failed = failure(client.get("k"), UnavailableException.class);
+        UnavailableException failed = awaitFailure(client.get("k"), UnavailableException.class);
         assertThat(failed.requestId()).contains(sent.get());
         assertThat(sent.get()).matches("[0-9a-f]{16}");
         assertThat(failed.codeText()).isEmpty();
@@ -91,10 +91,11 @@ class HttpKvClientTest extends KvClientContract {
     @Test
     void a_bare_server_error_of_a_proxy_leaves_a_write_unknown() {
         node.override(HttpKvClientTest::badGateway);
-        assertThat(failure(client.put("k", "v"), UnknownOutcomeException.class).status())
+        assertThat(awaitFailure(client.put("k", "v"), UnknownOutcomeException.class)
+                        .status())
                 .isEqualTo(503);
         assertThat(node.requests()).hasSize(1);
-        failure(client.get("k"), UnavailableException.class);
+        awaitFailure(client.get("k"), UnavailableException.class);
     }
 
     private static void badGateway(HttpServerRequest request) {
@@ -110,7 +111,8 @@ class HttpKvClientTest extends KvClientContract {
                 .setStatusCode(307)
                 .putHeader("Location", "/elsewhere")
                 .end());
-        assertThat(failure(client.put("k", "v"), UnavailableException.class).status())
+        assertThat(awaitFailure(client.put("k", "v"), UnavailableException.class)
+                        .status())
                 .isEqualTo(307);
         assertThat(node.requests()).hasSize(1);
     }
@@ -120,14 +122,15 @@ class HttpKvClientTest extends KvClientContract {
         KvClient careful =
                 KvClient.http(vertx, KvClientOptions.of(node.endpoint()).maxAnswerBytes(1000));
         await(client.put("k", "x".repeat(2000)));
-        assertThat(failure(careful.get("k"), UnavailableException.class)).hasMessageContaining("limit of 1000 bytes");
+        assertThat(awaitFailure(careful.get("k"), UnavailableException.class))
+                .hasMessageContaining("limit of 1000 bytes");
         await(careful.close());
     }
 
     @Test
     void a_closed_client_fails_at_once_and_definitely() {
         await(client.close());
-        failure(client.put("k", "v"), UnavailableException.class);
+        awaitFailure(client.put("k", "v"), UnavailableException.class);
         assertThat(node.requests()).isEmpty();
     }
 
@@ -139,9 +142,9 @@ class HttpKvClientTest extends KvClientContract {
         var first = small.put("k", "1");
         var second = small.put("k", "2");
         var third = small.put("k", "3");
-        failure(third, UnavailableException.class);
+        awaitFailure(third, UnavailableException.class);
         await(small.close());
-        failure(first, KvClientException.class);
-        failure(second, KvClientException.class);
+        awaitFailure(first, KvClientException.class);
+        awaitFailure(second, KvClientException.class);
     }
 }

@@ -1,7 +1,7 @@
 package io.kvorum.client;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -198,7 +198,7 @@ abstract class KvClientContract {
                 .isNull();
         assertThat(store().lastRequest.getString("ttl")).isEqualTo("none");
         assertThat(store().lastRequest.getString("w")).isEqualTo("all");
-        assertThat(failure(client().expire("absent", Duration.ofSeconds(1)), RejectedException.class)
+        assertThat(awaitFailure(client().expire("absent", Duration.ofSeconds(1)), RejectedException.class)
                         .codeText())
                 .isEqualTo("not_found");
     }
@@ -246,7 +246,7 @@ abstract class KvClientContract {
     @ParameterizedTest
     @EnumSource(FailureCode.class)
     void a_failed_write_tells_whether_it_may_have_been_applied(FailureCode code) {
-        KvClientException failed = failure(client().put("!" + code.code(), "v"), KvClientException.class);
+        KvClientException failed = awaitFailure(client().put("!" + code.code(), "v"), KvClientException.class);
         assertThat(failed.code()).contains(code);
         assertThat(failed.codeText()).isEqualTo(code.code());
         assertThat(failed.status()).isEqualTo(code.status());
@@ -267,14 +267,14 @@ abstract class KvClientContract {
     @ParameterizedTest
     @EnumSource(value = FailureCode.class, mode = EnumSource.Mode.EXCLUDE, names = "NOT_FOUND")
     void a_failed_read_never_has_an_unknown_outcome(FailureCode code) {
-        KvClientException failed = failure(client().get("!" + code.code()), KvClientException.class);
+        KvClientException failed = awaitFailure(client().get("!" + code.code()), KvClientException.class);
         assertThat(failed.code()).contains(code);
         assertThat(failed).isNotInstanceOf(UnknownOutcomeException.class);
     }
 
     @Test
     void a_code_of_a_newer_server_is_kept_as_text() {
-        UnavailableException failed = failure(client().put(FakeStore.FUTURE, "v"), UnavailableException.class);
+        UnavailableException failed = awaitFailure(client().put(FakeStore.FUTURE, "v"), UnavailableException.class);
         assertThat(failed.code()).isEmpty();
         assertThat(failed.codeText()).isEqualTo("code_of_the_future");
         assertThat(failed.detail()).isEqualTo("Something new went wrong");
@@ -282,16 +282,16 @@ abstract class KvClientContract {
 
     @Test
     void silence_leaves_a_write_unknown_and_a_read_unavailable() {
-        UnknownOutcomeException put = failure(
+        UnknownOutcomeException put = awaitFailure(
                 timingOut(LONG, kv -> kv.put(FakeStore.SILENCE, Value.text("v"), PutOptions.DEFAULT.timeout(SHORT))),
                 UnknownOutcomeException.class);
         assertThat(put.code()).contains(FailureCode.OUTCOME_UNKNOWN);
         assertThat(put.status()).isZero();
         assertThat(put).hasMessageContaining("The write was sent and may or may not have been applied");
-        failure(
+        awaitFailure(
                 timingOut(LONG, kv -> kv.delete(FakeStore.SILENCE, DeleteOptions.DEFAULT.timeout(SHORT))),
                 UnknownOutcomeException.class);
-        UnavailableException get = failure(
+        UnavailableException get = awaitFailure(
                 timingOut(LONG, kv -> kv.get(FakeStore.SILENCE, GetOptions.DEFAULT.timeout(SHORT))),
                 UnavailableException.class);
         assertThat(get.code()).contains(FailureCode.UNAVAILABLE);
@@ -299,9 +299,9 @@ abstract class KvClientContract {
 
     @Test
     void an_answer_that_makes_no_sense_leaves_a_write_unknown_and_a_read_unavailable() {
-        failure(client().put(FakeStore.GARBAGE, "v"), UnknownOutcomeException.class);
-        failure(client().delete(FakeStore.GARBAGE), UnknownOutcomeException.class);
-        failure(client().get(FakeStore.GARBAGE), UnavailableException.class);
+        awaitFailure(client().put(FakeStore.GARBAGE, "v"), UnknownOutcomeException.class);
+        awaitFailure(client().delete(FakeStore.GARBAGE), UnknownOutcomeException.class);
+        awaitFailure(client().get(FakeStore.GARBAGE), UnavailableException.class);
     }
 
     @Test
@@ -323,13 +323,13 @@ abstract class KvClientContract {
     void what_cannot_be_a_key_or_context_or_type_is_rejected_before_it_is_sent() {
         store().lastRequest = null;
         for (String key : List.of("", "\uD83D", "a\uDE42")) {
-            RejectedException failed = failure(client().get(key), RejectedException.class);
+            RejectedException failed = awaitFailure(client().get(key), RejectedException.class);
             assertThat(failed.code()).contains(FailureCode.INVALID_KEY);
-            failure(client().put(key, "v"), RejectedException.class);
-            failure(client().delete(key), RejectedException.class);
+            awaitFailure(client().put(key, "v"), RejectedException.class);
+            awaitFailure(client().delete(key), RejectedException.class);
         }
-        failure(client().delete("k", DeleteOptions.DEFAULT.context("a\r\nb")), RejectedException.class);
-        failure(client().put("k", new Value(new byte[0], "a\r\nb"), PutOptions.DEFAULT), RejectedException.class);
+        awaitFailure(client().delete("k", DeleteOptions.DEFAULT.context("a\r\nb")), RejectedException.class);
+        awaitFailure(client().put("k", new Value(new byte[0], "a\r\nb"), PutOptions.DEFAULT), RejectedException.class);
         assertThat(store().lastRequest).isNull();
     }
 
@@ -368,7 +368,7 @@ abstract class KvClientContract {
                 .extracting(entry -> entry.key() + " " + entry.isPrefix())
                 .containsExactly("d/a false", "d/b/ true", "d/c false");
         assertThatThrownBy(() -> directory.delimiter("")).isInstanceOf(IllegalArgumentException.class);
-        failure(client().list(directory.delimiter("\uD83D")), RejectedException.class);
+        awaitFailure(client().list(directory.delimiter("\uD83D")), RejectedException.class);
     }
 
     @Test
@@ -392,17 +392,17 @@ abstract class KvClientContract {
         assertThat(request.getInteger("limit")).isEqualTo(7);
         assertThat(request.getBoolean("values")).isTrue();
         assertThat(request.getInteger("timeoutMs")).isBetween(1, 18_000);
-        failure(client().list(ListOptions.of("\uD83D")), RejectedException.class);
-        failure(client().count("\uD83D"), RejectedException.class);
+        awaitFailure(client().list(ListOptions.of("\uD83D")), RejectedException.class);
+        awaitFailure(client().count("\uD83D"), RejectedException.class);
     }
 
     @Test
     void a_list_that_fails_or_makes_no_sense_is_no_empty_one() {
-        assertThat(failure(client().list(ListOptions.of("!level_not_reached")), ConflictException.class)
+        assertThat(awaitFailure(client().list(ListOptions.of("!level_not_reached")), ConflictException.class)
                         .code())
                 .contains(FailureCode.LEVEL_NOT_REACHED);
-        failure(client().list(ListOptions.of(FakeStore.GARBAGE)), UnavailableException.class);
-        failure(client().count(FakeStore.GARBAGE), UnavailableException.class);
+        awaitFailure(client().list(ListOptions.of(FakeStore.GARBAGE)), UnavailableException.class);
+        awaitFailure(client().count(FakeStore.GARBAGE), UnavailableException.class);
     }
 
     @Test

@@ -1,6 +1,6 @@
 package io.kvorum.client;
 
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -153,7 +153,7 @@ class KvMirrorTest {
         String large = "x".repeat(3_000);
         hear("resync", "put a " + large, "delete a", "put b " + large, "put c " + large, "synced");
 
-        assertThat(failure(mirror.ready(), RejectedException.class).code()).contains(FailureCode.TOO_LARGE);
+        assertThat(awaitFailure(mirror.ready(), RejectedException.class).code()).contains(FailureCode.TOO_LARGE);
         assertThat(stopped).isTrue();
         assertThat(mirror.asMap()).containsOnlyKeys("b");
         assertThat(states).containsExactly(State.ENDED);

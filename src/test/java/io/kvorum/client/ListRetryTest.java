@@ -1,6 +1,6 @@
 package io.kvorum.client;
 
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.protocol.Failure;
@@ -27,7 +27,7 @@ class ListRetryTest {
     private static KvClientException failureAfter(Vertx vertx, KvClientException... failures) {
         Iterator<KvClientException> attempts = List.of(failures).iterator();
         Future<Void> list = ListRetry.ask(vertx, Duration.ofHours(1), left -> Future.failedFuture(attempts.next()));
-        KvClientException failure = failure(list, KvClientException.class);
+        KvClientException failure = awaitFailure(list, KvClientException.class);
         assertThat(attempts).isExhausted();
         return failure;
     }

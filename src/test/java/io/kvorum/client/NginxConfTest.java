@@ -35,7 +35,7 @@ class NginxConfTest {
     void start(Vertx provided, @TempDir Path directory) throws IOException {
         vertx = provided;
         nodes = Stream.generate(() -> FakeHttpNode.start(vertx)).limit(3).toList();
-        nginx = Nginx.deployed(
+        nginx = Nginx.withShippedConfig(
                 directory,
                 nodes.get(0).endpoint(),
                 nodes.get(1).endpoint(),
@@ -49,7 +49,7 @@ class NginxConfTest {
         }
     }
 
-    private RawHttp.Answer send(String method, String target, String body, String... headers) {
+    private RawHttp.Response send(String method, String target, String body, String... headers) {
         return RawHttp.send(nginx.port(), method, target, body.getBytes(UTF_8), headers);
     }
 
@@ -64,7 +64,7 @@ class NginxConfTest {
         String value = "v".repeat(2 << 20);
         String target = "/kv/%2Fa%2F%2E%2E%2F%2Fb?w=all";
 
-        RawHttp.Answer answer =
+        RawHttp.Response answer =
                 send("PUT", target, "{\"value\":\"" + value + "\"}", "Content-Type", "application/json");
 
         assertThat(answer.status()).isEqualTo(200);

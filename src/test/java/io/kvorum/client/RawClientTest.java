@@ -1,7 +1,7 @@
 package io.kvorum.client;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.FailureCode;
@@ -95,7 +95,7 @@ class RawClientTest {
             })
     void a_batch_whose_cut_answer_looks_whole_has_an_unknown_outcome(String cut) {
         node.override(request -> request.response().end(cut));
-        assertThat(failure(client.batch(List.of("{}", "{}")), UnknownOutcomeException.class))
+        assertThat(awaitFailure(client.batch(List.of("{}", "{}")), UnknownOutcomeException.class))
                 .hasMessageContaining("truncated");
     }
 
@@ -105,12 +105,12 @@ class RawClientTest {
                 .setChunked(true)
                 .write("kvorum_keys 1\n")
                 .onComplete(sent -> request.connection().close()));
-        failure(client.metrics(), UnavailableException.class);
+        awaitFailure(client.metrics(), UnavailableException.class);
 
         RawClient modest =
                 RawClient.http(vertx, KvClientOptions.of(node.endpoint()).maxAnswerBytes(2_000));
         node.override(request -> request.response().setChunked(true).write(Buffer.buffer(new byte[2_001])));
-        assertThat(failure(modest.metrics(), UnavailableException.class))
+        assertThat(awaitFailure(modest.metrics(), UnavailableException.class))
                 .hasMessageContaining("larger than 2000 bytes");
         await(modest.close());
     }
@@ -122,7 +122,7 @@ class RawClientTest {
                 .setStatusCode(302)
                 .putHeader("Location", "http://" + other.endpoint() + "/health")
                 .end());
-        assertThat(failure(client.health(), UnavailableException.class).status())
+        assertThat(awaitFailure(client.health(), UnavailableException.class).status())
                 .isEqualTo(302);
         assertThat(other.requests()).isEmpty();
     }
@@ -130,20 +130,20 @@ class RawClientTest {
     @Test
     void a_change_of_members_that_reached_nobody_was_not_applied() {
         node.stop();
-        failure(client.join("node4", "localhost:8083"), UnavailableException.class);
+        awaitFailure(client.join("node4", "localhost:8083"), UnavailableException.class);
     }
 
     @Test
     void failures_are_the_same_types_as_those_of_keys() {
         node.failWith(FailureCode.MEMBER_CONFLICT);
-        failure(client.join("node1", "other:1"), ConflictException.class);
+        awaitFailure(client.join("node1", "other:1"), ConflictException.class);
         node.failWith(FailureCode.UNKNOWN_MEMBER);
-        assertThat(failure(client.leave("nobody"), RejectedException.class).code())
+        assertThat(awaitFailure(client.leave("nobody"), RejectedException.class).code())
                 .contains(FailureCode.UNKNOWN_MEMBER);
         node.failWith(FailureCode.NOT_READY);
-        failure(client.ready(), UnavailableException.class);
-        failure(client.owners(""), RejectedException.class);
-        failure(client.fetch("\uD800"), RejectedException.class);
+        awaitFailure(client.ready(), UnavailableException.class);
+        awaitFailure(client.owners(""), RejectedException.class);
+        awaitFailure(client.fetch("\uD800"), RejectedException.class);
     }
 
     @Test
@@ -161,7 +161,7 @@ class RawClientTest {
         FakeHttpNode other = FakeHttpNode.start(vertx);
         RawClient both = RawClient.http(vertx, KvClientOptions.of(node.endpoint(), other.endpoint()));
         node.override(request -> request.connection().close());
-        failure(both.join("node4", "localhost:8083"), UnknownOutcomeException.class);
+        awaitFailure(both.join("node4", "localhost:8083"), UnknownOutcomeException.class);
         assertThat(other.requests()).isEmpty();
         await(both.close());
     }
@@ -170,7 +170,7 @@ class RawClientTest {
     void a_success_of_somebody_else_is_neither_a_page_nor_a_ready_node() {
         node.override(request -> request.response().end("{\"status\":\"ok\"}"));
         assertThat(List.of(client.list("", null, 1), client.ready()))
-                .allSatisfy(call -> assertThat(failure(call, UnavailableException.class))
+                .allSatisfy(call -> assertThat(awaitFailure(call, UnavailableException.class))
                         .hasMessageContaining("not a Kvorum response"));
     }
 }

@@ -58,9 +58,9 @@ class ApplicantTest {
     void a_lone_member_that_grows_gives_its_only_copies_to_nobody() {
         Topology alone = founded("a");
 
-        assertThat(EMPTY.makesGrow(alone, 1, false)).isTrue();
-        assertThat(EMPTY.makesGrow(alone, 1, true)).isFalse();
-        assertThat(EMPTY.makesGrow(THREE, 1, false)).isFalse();
+        assertThat(EMPTY.raisesReplicationFactor(alone, 1, false)).isTrue();
+        assertThat(EMPTY.raisesReplicationFactor(alone, 1, true)).isFalse();
+        assertThat(EMPTY.raisesReplicationFactor(THREE, 1, false)).isFalse();
         assertThatThrownBy(() -> EMPTY.admittedTo(alone, NEW, 1, false, true))
                 .hasMessageContaining("not ready to add a node yet");
         assertThatThrownBy(() -> FILLED.admittedTo(alone, NEW, 1, true, true))
@@ -97,7 +97,7 @@ class ApplicantTest {
 
     @Test
     void the_capacity_follows_the_fields_that_earlier_builds_read() {
-        Applicant sized = new Applicant(true, 3, false, "east", new Applicant.Room(true, 1234), true);
+        Applicant sized = new Applicant(true, 3, false, "east", new Applicant.StorageCapacity(true, 1234), true);
 
         assertThat(sized).hasToString("empty=true,n=3,given=false,zone=east,disk=1234,checks=true");
         assertThat(Applicant.parse(sized + ",later=1")).isEqualTo(sized);

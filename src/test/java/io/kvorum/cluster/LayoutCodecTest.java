@@ -1,9 +1,9 @@
 package io.kvorum.cluster;
 
-import static io.kvorum.testing.Topologies.applied;
 import static io.kvorum.testing.Topologies.founded;
 import static io.kvorum.testing.Topologies.ids;
 import static io.kvorum.testing.Topologies.moving;
+import static io.kvorum.testing.Topologies.withApplicants;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -29,7 +29,7 @@ class LayoutCodecTest {
                 1,
                 5,
                 new RingMembers(ids("abc"), Map.of("a", "east", "b", "west", "c", "north")),
-                Rings.USUAL,
+                Rings.DEFAULT_QUORUM,
                 List.of(new Member("b", "kv2:8080"), new Member("c", "[::1]:8080")),
                 List.of());
         ElectedLayout layout = new ElectedLayout(
@@ -78,7 +78,7 @@ class LayoutCodecTest {
     @Test
     void a_voter_list_is_a_switch_only_for_the_very_voters_that_have_copied() {
         List<Voter> both = VoterList.parse(VOTERS).voters();
-        ElectedLayout moving = moving(applied(founded("a"), "b"), "ab").layout();
+        ElectedLayout moving = moving(withApplicants(founded("a"), "b"), "ab").layout();
         VoterList before = new VoterList(both.subList(0, 1), Map.of(), moving, both);
         List<Voter> withNewMark = List.of(both.get(0), new Voter("b", "0000000000000001"));
 

@@ -17,8 +17,8 @@ class PeerHealthTest {
 
     @Test
     void a_peer_is_trusted_until_it_fails() {
-        assertThat(health.allowsCall(at(0))).isTrue();
-        assertThat(health.allowsCall(at(0))).isTrue();
+        assertThat(health.tryAdmitCall(at(0))).isTrue();
+        assertThat(health.tryAdmitCall(at(0))).isTrue();
         assertThat(health.reachable()).isTrue();
         assertThat(health.lastContactNanos()).isEmpty();
         assertThat(health.consecutiveFailures()).isZero();
@@ -28,37 +28,37 @@ class PeerHealthTest {
     void one_failure_keeps_calls_away_until_a_single_probe_may_go() {
         health.failed(at(0));
         assertThat(health.reachable()).isFalse();
-        assertThat(health.allowsCall(at(0))).isFalse();
-        assertThat(health.allowsCall(at(99))).isFalse();
-        assertThat(health.allowsCall(at(100))).isTrue();
-        assertThat(health.allowsCall(at(100))).isFalse();
-        assertThat(health.allowsCall(at(1000))).isFalse();
+        assertThat(health.tryAdmitCall(at(0))).isFalse();
+        assertThat(health.tryAdmitCall(at(99))).isFalse();
+        assertThat(health.tryAdmitCall(at(100))).isTrue();
+        assertThat(health.tryAdmitCall(at(100))).isFalse();
+        assertThat(health.tryAdmitCall(at(1000))).isFalse();
     }
 
     @Test
     void a_probe_that_succeeds_brings_the_peer_back() {
         health.failed(at(0));
-        assertThat(health.allowsCall(at(100))).isTrue();
+        assertThat(health.tryAdmitCall(at(100))).isTrue();
         health.succeeded(at(110));
         assertThat(health.reachable()).isTrue();
-        assertThat(health.allowsCall(at(110))).isTrue();
-        assertThat(health.allowsCall(at(110))).isTrue();
+        assertThat(health.tryAdmitCall(at(110))).isTrue();
+        assertThat(health.tryAdmitCall(at(110))).isTrue();
         assertThat(health.lastContactNanos()).hasValue(at(110));
         assertThat(health.consecutiveFailures()).isZero();
         health.failed(at(200));
-        assertThat(health.allowsCall(at(300))).as("the backoff starts over").isTrue();
+        assertThat(health.tryAdmitCall(at(300))).as("the backoff starts over").isTrue();
     }
 
     @Test
     void a_probe_that_fails_doubles_the_wait() {
         health.failed(at(0));
-        assertThat(health.allowsCall(at(100))).isTrue();
+        assertThat(health.tryAdmitCall(at(100))).isTrue();
         health.failed(at(150));
-        assertThat(health.allowsCall(at(349))).isFalse();
-        assertThat(health.allowsCall(at(350))).isTrue();
+        assertThat(health.tryAdmitCall(at(349))).isFalse();
+        assertThat(health.tryAdmitCall(at(350))).isTrue();
         health.failed(at(350));
-        assertThat(health.allowsCall(at(749))).isFalse();
-        assertThat(health.allowsCall(at(750))).isTrue();
+        assertThat(health.tryAdmitCall(at(749))).isFalse();
+        assertThat(health.tryAdmitCall(at(750))).isTrue();
         assertThat(health.consecutiveFailures()).isEqualTo(3);
     }
 
@@ -68,17 +68,17 @@ class PeerHealthTest {
             health.failed(at(i));
         }
         assertThat(health.consecutiveFailures()).isEqualTo(50);
-        assertThat(health.allowsCall(at(99))).isFalse();
-        assertThat(health.allowsCall(at(100))).isTrue();
+        assertThat(health.tryAdmitCall(at(99))).isFalse();
+        assertThat(health.tryAdmitCall(at(100))).isTrue();
     }
 
     @Test
     void a_probe_that_is_never_reported_makes_way_for_another() {
         health.failed(at(0));
-        assertThat(health.allowsCall(at(100))).isTrue();
-        assertThat(health.allowsCall(at(1099))).isFalse();
-        assertThat(health.allowsCall(at(1100))).isTrue();
-        assertThat(health.allowsCall(at(1100))).isFalse();
+        assertThat(health.tryAdmitCall(at(100))).isTrue();
+        assertThat(health.tryAdmitCall(at(1099))).isFalse();
+        assertThat(health.tryAdmitCall(at(1100))).isTrue();
+        assertThat(health.tryAdmitCall(at(1100))).isFalse();
     }
 
     @Test
@@ -86,7 +86,7 @@ class PeerHealthTest {
         health.failed(at(0));
         health.succeeded(at(10));
         assertThat(health.reachable()).isTrue();
-        assertThat(health.allowsCall(at(10))).isTrue();
+        assertThat(health.tryAdmitCall(at(10))).isTrue();
     }
 
     @Test
@@ -123,7 +123,7 @@ class PeerHealthTest {
             PeerHealth peer = new PeerHealth(new Backoff(100, 1000, random::nextLong));
             int calls = 0;
             for (long millis = 0; millis < 60_000; millis++) {
-                if (peer.allowsCall(at(millis))) {
+                if (peer.tryAdmitCall(at(millis))) {
                     calls++;
                     peer.failed(at(millis));
                 }

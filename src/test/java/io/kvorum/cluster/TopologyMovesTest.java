@@ -1,12 +1,12 @@
 package io.kvorum.cluster;
 
-import static io.kvorum.testing.Topologies.applied;
-import static io.kvorum.testing.Topologies.calledOff;
 import static io.kvorum.testing.Topologies.founded;
 import static io.kvorum.testing.Topologies.ids;
 import static io.kvorum.testing.Topologies.moving;
 import static io.kvorum.testing.Topologies.node;
 import static io.kvorum.testing.Topologies.switched;
+import static io.kvorum.testing.Topologies.withApplicants;
+import static io.kvorum.testing.Topologies.withMoveCancelled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.FailureCode;
@@ -26,15 +26,15 @@ import org.junit.jupiter.api.Test;
 
 class TopologyMovesTest {
 
-    private final Topology waiting = applied(founded("abc"), "d");
+    private final Topology waiting = withApplicants(founded("abc"), "d");
     private final Topology moving = moving(waiting, "abd");
 
     @Test
     void nodes_come_and_go_with_the_switch_and_not_before() {
         assertThat(moving.memberIds()).isEqualTo(ids("abc"));
         assertThat(moving.isReplica("d")).isTrue();
-        assertThat(calledOff(moving).isReplica("d")).isFalse();
-        assertThat(calledOff(moving).isJoining("d")).isTrue();
+        assertThat(withMoveCancelled(moving).isReplica("d")).isFalse();
+        assertThat(withMoveCancelled(moving).isJoining("d")).isTrue();
 
         Topology switched = switched(moving);
 
@@ -60,7 +60,7 @@ class TopologyMovesTest {
 
     @Test
     void a_leaver_that_slept_through_its_switch_and_the_next_does_not_return_by_a_new_address() {
-        Topology later = switched(moving(applied(switched(moving), "e"), "abde"));
+        Topology later = switched(moving(withApplicants(switched(moving), "e"), "abde"));
         Topology atLeaver = moving.move(new Member("c", "elsewhere:8080"));
 
         assertThat(atLeaver.merge(switched(moving)).memberIds()).isEqualTo(ids("abd"));
@@ -138,7 +138,7 @@ class TopologyMovesTest {
 
     private static Topology elect(Random random, Topology own) {
         if (own.layout().isMoving()) {
-            return random.nextInt(3) == 0 ? calledOff(own) : switched(own);
+            return random.nextInt(3) == 0 ? withMoveCancelled(own) : switched(own);
         }
         String members =
                 own.nodeIds().stream().filter(id -> random.nextInt(4) > 0).collect(Collectors.joining());

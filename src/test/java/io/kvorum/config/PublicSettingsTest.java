@@ -2,7 +2,7 @@ package io.kvorum.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.testing.PublicList;
+import io.kvorum.testing.ApiBaseline;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ class PublicSettingsTest {
 
     @Test
     void every_setting_of_the_release_is_there_under_its_names() {
-        PublicList.mustBeAmong(
+        ApiBaseline.assertStillOffered(
                 ConfigFields.all().stream().map(PublicSettingsTest::line).toList(), "settings");
     }
 
@@ -46,12 +46,12 @@ class PublicSettingsTest {
     void every_value_that_the_release_took_is_taken() {
         Map<String, ConfigField<?>> fields =
                 ConfigFields.all().stream().collect(Collectors.toMap(ConfigField::path, Function.identity()));
-        PublicList.writeIfAsked(
+        ApiBaseline.updateIfRequested(
                 "values",
                 fields.values().stream()
                         .flatMap(PublicSettingsTest::outermostValues)
                         .toList());
-        assertThat(PublicList.released("values")).isNotEmpty().allSatisfy(line -> {
+        assertThat(ApiBaseline.released("values")).isNotEmpty().allSatisfy(line -> {
             String[] setting = line.split("=", 2);
             assertThat(faults(fields.get(setting[0]), setting[1])).isEmpty();
         });

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.kvorum.testing.NeedsPosix;
 import io.kvorum.testing.NodeApi;
-import io.kvorum.testing.NodeApi.Answer;
+import io.kvorum.testing.NodeApi.Response;
 import java.time.Duration;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -56,7 +56,7 @@ class ConvergenceIT {
         NodeApi cut = cluster.node(3);
         for (int i = 0; i < KEYS; i++) {
             write(first, "key" + i, "new" + i, "");
-            Answer read = cut.get("key" + i);
+            Response read = cut.get("key" + i);
             assertThat(read.status()).as("%s", read.body()).isEqualTo(503);
         }
         assertThat(cut.put("minority", "value").status()).isIn(503, 504);
@@ -73,11 +73,11 @@ class ConvergenceIT {
         cluster.restart(1, 2);
         cluster.container(3).healToPeers();
         NodeApi stale = cluster.node(3);
-        assertThat(stale.held("key0")).isEqualTo("old0");
+        assertThat(stale.localValue("key0")).isEqualTo("old0");
         awaiting("a read from all three")
                 .until(() -> "new0".equals(cluster.node(1).get("key0", "?r=3").value()));
-        awaiting("the repair").until(() -> "new0".equals(stale.held("key0")));
-        assertThat(stale.held("key1")).as("a key that nobody read").isEqualTo("old1");
+        awaiting("the repair").until(() -> "new0".equals(stale.localValue("key0")));
+        assertThat(stale.localValue("key1")).as("a key that nobody read").isEqualTo("old1");
     }
 
     private void assertReadsConverge() {
@@ -90,7 +90,7 @@ class ConvergenceIT {
                 assertThat(node.get(key).value()).isEqualTo(expected);
             }
             for (NodeApi node : cluster.all()) {
-                awaiting(key + " on every node").until(() -> expected.equals(node.held(key)));
+                awaiting(key + " on every node").until(() -> expected.equals(node.localValue(key)));
             }
         }
     }
@@ -103,7 +103,7 @@ class ConvergenceIT {
 
     /** On a busy machine a node may take another for down for a moment, and says so; then nothing was applied. */
     private static void write(NodeApi node, String key, String value, String query) {
-        Answer answer = await("a write that is not refused")
+        Response answer = await("a write that is not refused")
                 .atMost(Duration.ofSeconds(60))
                 .until(() -> node.put(key, value, query), written -> !written.outcome()
                         .equals("not_applied"));

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.kvorum.testing.LastWrites;
 import io.kvorum.testing.NeedsPosix;
 import io.kvorum.testing.NodeApi;
-import io.kvorum.testing.NodeApi.Answer;
+import io.kvorum.testing.NodeApi.Response;
 import io.kvorum.testing.Writers;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +43,7 @@ class NodeFailureIT {
         cluster.kill(3);
         for (int i = 0; i < 20; i++) {
             NodeApi writer = i % 2 == 0 ? first : second;
-            Answer answer = writer.put("after" + i, "value" + i);
+            Response answer = writer.put("after" + i, "value" + i);
             writes.record("after" + i, "value" + i, answer);
             assertThat(answer.status()).as("write %d: %s", i, answer.body()).isEqualTo(200);
         }
@@ -64,11 +64,11 @@ class NodeFailureIT {
         for (int i = 0; i < 10; i++) {
             String key = "key" + i;
             String value = "without quorum " + i;
-            Answer write = survivor.put(key, value);
+            Response write = survivor.put(key, value);
             writes.record(key, value, write);
             assertRefusedOrUnknown(write);
             assertRefusedOrUnknown(survivor.delete("absent" + i));
-            Answer read = survivor.get(key);
+            Response read = survivor.get(key);
             assertThat(read.status()).as("read %d: %s", i, read.body()).isEqualTo(503);
             assertThat(read.body().path("retryable").asBoolean()).isTrue();
         }
@@ -82,7 +82,7 @@ class NodeFailureIT {
         assertThat(writes.violations(cluster.node(2))).isEmpty();
     }
 
-    private static void assertRefusedOrUnknown(Answer write) {
+    private static void assertRefusedOrUnknown(Response write) {
         assertThat(write.status()).as("%s", write.body()).isIn(503, 504);
         assertThat(write.outcome()).isEqualTo(write.status() == 503 ? "not_applied" : "unknown");
     }
@@ -122,14 +122,14 @@ class NodeFailureIT {
 
     /** Who minted the version of a key that was never written before. */
     private static String actor(NodeApi node, String freshKey) {
-        Answer answer = node.put(freshKey, "value");
+        Response answer = node.put(freshKey, "value");
         assertThat(answer.status()).as("%s", answer.body()).isEqualTo(200);
         return answer.body().path("clock").fieldNames().next();
     }
 
     private static void write(LastWrites writes, NodeApi node, String prefix, int count) {
         for (int i = 0; i < count; i++) {
-            Answer answer = node.put(prefix + i, "value" + i);
+            Response answer = node.put(prefix + i, "value" + i);
             assertThat(answer.status()).as("%s", answer.body()).isEqualTo(200);
             writes.record(prefix + i, "value" + i, answer);
         }

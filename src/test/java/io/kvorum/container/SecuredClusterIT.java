@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.HealthCheck;
+import io.kvorum.testing.GeneratedCertificates;
 import io.kvorum.testing.Java;
-import io.kvorum.testing.MadeCertificates;
 import io.kvorum.testing.NeedsPosix;
 import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.Program;
@@ -43,16 +43,16 @@ class SecuredClusterIT {
     private Path directory;
 
     private final List<String> secrets = new ArrayList<>();
-    private MadeCertificates certificates;
+    private GeneratedCertificates certificates;
     private String admin;
     private String shop;
 
     @BeforeEach
     void makeFiles() throws Exception {
         DockerEngine.require();
-        MadeCertificates.assumeOpenSsl();
-        certificates = new MadeCertificates(directory);
-        certificates.make("node1=node1,localhost", "node2=node2,localhost", "node3=node3,localhost");
+        GeneratedCertificates.assumeOpenSsl();
+        certificates = new GeneratedCertificates(directory);
+        certificates.generate("node1=node1,localhost", "node2=node2,localhost", "node3=node3,localhost");
         rememberKeys();
         admin = createToken("admin", "--all");
         shop = createToken("shop", "--read", "shop/", "--write", "shop/");
@@ -81,7 +81,7 @@ class SecuredClusterIT {
                 exchangeCertificates(nodes.subList(0, 2));
                 cluster.restart(3);
                 NodeApi returned = whole(cluster).get(2);
-                await().atMost(PATIENCE).until(() -> "by node3".equals(returned.held("shop/missed")));
+                await().atMost(PATIENCE).until(() -> "by node3".equals(returned.localValue("shop/missed")));
                 assertRightsHold(returned);
                 clients.assertNothingFailedOrLost(returned);
             }
@@ -127,7 +127,7 @@ class SecuredClusterIT {
 
     /** The nodes as the shop calls them, once each of them reads from all. */
     private List<NodeApi> whole(KvorumCluster cluster) throws Exception {
-        SSLContext trust = certificates.trust();
+        SSLContext trust = certificates.clientContext();
         List<NodeApi> nodes = cluster.all().stream()
                 .map(node -> node.overTls(trust).withToken(shop))
                 .toList();
@@ -141,14 +141,14 @@ class SecuredClusterIT {
         assertThat(asShop.withToken(admin).put("bank/1", "gold", "?w=3").status())
                 .isEqualTo(200);
         assertThat(asShop.put("shop/cart", "apples").status()).isEqualTo(200);
-        assertThat(asShop.ask("/kv?limit=1").text()).contains("shop/").doesNotContain("bank/");
+        assertThat(asShop.getPath("/kv?limit=1").text()).contains("shop/").doesNotContain("bank/");
         assertThat(List.of(
                         asShop.get("bank/1"),
                         asShop.delete("bank/1"),
                         asShop.fetch("bank/1"),
-                        asShop.ask("/metrics"),
-                        asShop.withToken(admin).ask("/internal/topology")))
-                .extracting(NodeApi.Answer::status)
+                        asShop.getPath("/metrics"),
+                        asShop.withToken(admin).getPath("/internal/topology")))
+                .extracting(NodeApi.Response::status)
                 .containsOnly(403);
         assertThat(asShop.withToken(null).get("shop/cart").status()).isEqualTo(401);
         // Refusals are logged, and these two carry a secret.
@@ -161,23 +161,24 @@ class SecuredClusterIT {
     }
 
     private void exchangeCertificates(List<NodeApi> running) throws Exception {
-        certificates.make("node1", "node2", "node3");
+        certificates.generate("node1", "node2", "node3");
         rememberKeys();
         for (int i = 0; i < running.size(); i++) {
             NodeApi node = running.get(i);
             BigInteger renewed = certificates.certificate("node" + (i + 1)).getSerialNumber();
-            await().atMost(PATIENCE).until(() -> certificates.serialAt(node).equals(renewed));
+            await().atMost(PATIENCE)
+                    .until(() -> certificates.servedSerialNumber(node).equals(renewed));
         }
     }
 
     private void assertNoSecretShows(NodeContainer node) throws Exception {
-        NodeApi api = node.api().overTls(certificates.trust()).withToken(admin);
+        NodeApi api = node.api().overTls(certificates.clientContext()).withToken(admin);
         assertThat(node.getLogs())
                 .as("the log, with the configuration")
                 .contains("DEBUG", "keyFile")
                 .doesNotContain(secrets);
-        assertThat(api.ask("/metrics").text()).contains("kvorum_keys").doesNotContain(secrets);
-        assertThat(api.ask("/cluster/status").text()).contains("accounts").doesNotContain(secrets);
+        assertThat(api.getPath("/metrics").text()).contains("kvorum_keys").doesNotContain(secrets);
+        assertThat(api.getPath("/cluster/status").text()).contains("accounts").doesNotContain(secrets);
         assertThat(Program.run("docker", "top", node.getContainerId(), "-ww", "-eo", "pid,args")
                         .output())
                 .contains("--peers")
@@ -206,7 +207,7 @@ class SecuredClusterIT {
         List<String> command = new ArrayList<>(Java.shortLived(
                 "-jar", Java.kvorumJar().toString(), "token", verb, "--file", directory + "/accounts.json"));
         command.addAll(List.of(arguments));
-        Program.Ended ended = Program.run(command.toArray(String[]::new));
+        Program.Result ended = Program.run(command.toArray(String[]::new));
         assertThat(ended.status()).as(ended.output()).isZero();
         return ended.output();
     }

@@ -3,7 +3,7 @@ package io.kvorum.embed;
 import static io.kvorum.testing.Futures.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.kvorum.testing.PublicList;
+import io.kvorum.testing.ApiBaseline;
 import io.kvorum.testing.RawHttp;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.Json;
@@ -43,12 +43,12 @@ final class Answers {
     }
 
     /** @param request method and target; what follows after a further space only tells it from others in the list */
-    RawHttp.Answer http(String request, String type, String body, String... more) {
+    RawHttp.Response http(String request, String type, String body, String... more) {
         String[] words = request.replace("NOW", Long.toString(nowMillis)).split(" ", 3);
         List<String> headers = new ArrayList<>(List.of(more));
         headers.addAll(List.of("Content-Type", type, "Accept", type.equals(LINES) ? LINES : "*/*"));
         byte[] bytes = body.isEmpty() ? null : body.getBytes(UTF_8);
-        RawHttp.Answer answer = RawHttp.send(port, words[0], words[1], bytes, headers.toArray(String[]::new));
+        RawHttp.Response answer = RawHttp.send(port, words[0], words[1], bytes, headers.toArray(String[]::new));
         String line = request + " is " + answer.status();
         lines.add(line);
         answer.headers().keySet().stream()
@@ -59,7 +59,7 @@ final class Answers {
     }
 
     /** The body, the items of its array, or its lines. */
-    private static Stream<JsonObject> objects(RawHttp.Answer answer) {
+    private static Stream<JsonObject> objects(RawHttp.Response answer) {
         String type = answer.header("Content-Type");
         if (type == null || !type.contains("json") || answer.body().length == 0) {
             return Stream.empty();
@@ -81,7 +81,7 @@ final class Answers {
 
     /** Adds the members of any object. */
     void add(String line, JsonObject answer) {
-        for (String member : PublicList.members(answer)) {
+        for (String member : ApiBaseline.members(answer)) {
             lines.add(line + ", " + member.replaceAll("node\\d(@[0-9a-f]+)?", "<node>"));
         }
     }

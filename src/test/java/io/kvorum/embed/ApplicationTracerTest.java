@@ -88,7 +88,7 @@ class ApplicationTracerTest {
 
     @Test
     void of_all_that_three_nodes_do_only_the_applications_calls_make_spans(@TempDir Path directory) {
-        List<Integer> ports = FreePorts.some(3);
+        List<Integer> ports = FreePorts.allocate(3);
         String peers =
                 "n0=127.0.0.1:%d,n1=127.0.0.1:%d,n2=127.0.0.1:%d".formatted(ports.get(0), ports.get(1), ports.get(2));
         for (int i = 0; i < 3; i++) {

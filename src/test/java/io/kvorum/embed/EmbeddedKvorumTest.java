@@ -189,7 +189,7 @@ class EmbeddedKvorumTest {
 
     @Test
     void a_node_and_another_server_of_its_vertx_do_not_share_a_port(Vertx vertx) {
-        int port = FreePorts.some(1).get(0);
+        int port = FreePorts.allocate(1).get(0);
         KvorumConfig config = configOf("inside").with(new JsonObject().put("http", new JsonObject().put("port", port)));
         HttpServer other = await(serverAt(vertx, port));
         assertThatThrownBy(() -> await(EmbeddedKvorum.start(vertx, config)))

@@ -1,7 +1,7 @@
 package io.kvorum.embed;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.KvClient;
@@ -60,7 +60,7 @@ class EmbeddedLifecycleTest {
     void a_second_node_with_the_same_id_is_refused_before_it_touches_anything() {
         EmbeddedKvorum first = await(start(directory.resolve("first")));
 
-        assertThat(failure(start(directory.resolve("second")), IllegalStateException.class))
+        assertThat(awaitFailure(start(directory.resolve("second")), IllegalStateException.class))
                 .hasMessageContainingAll("\"inside\" is already running", "node.id");
 
         assertThat(directory.resolve("second")).doesNotExist();
@@ -76,7 +76,7 @@ class EmbeddedLifecycleTest {
     @Test
     void one_of_several_racing_starts_wins() throws InterruptedException {
         List<Future<EmbeddedKvorum>> starts = new CopyOnWriteArrayList<>();
-        Threads.together(8, number -> starts.add(start(directory.resolve("of" + number))));
+        Threads.runConcurrently(8, number -> starts.add(start(directory.resolve("of" + number))));
 
         await(Future.join(starts).otherwiseEmpty());
 
@@ -87,7 +87,7 @@ class EmbeddedLifecycleTest {
     @Test
     void a_failed_start_frees_the_id() throws IOException {
         Path noDirectory = Files.createFile(directory.resolve("file"));
-        assertThat(failure(start(noDirectory), Exception.class)).hasMessageContaining(noDirectory.toString());
+        assertThat(awaitFailure(start(noDirectory), Exception.class)).hasMessageContaining(noDirectory.toString());
 
         await(await(start(directory)).ready());
     }
@@ -97,12 +97,12 @@ class EmbeddedLifecycleTest {
         Future<String> twice = vertx.deployVerticle(
                 () -> Verticles.of(() -> start(directory), Future::succeededFuture),
                 new DeploymentOptions().setInstances(2));
-        assertThat(failure(twice, IllegalStateException.class)).hasMessageContaining("only one instance");
+        assertThat(awaitFailure(twice, IllegalStateException.class)).hasMessageContaining("only one instance");
         assertThat(vertx.deploymentIDs()).isEmpty();
 
         Future<String> failing = vertx.deployVerticle(Verticles.of(
                 () -> start(directory).compose(node -> Future.failedFuture("later")), Future::succeededFuture));
-        assertThat(failure(failing, Throwable.class)).hasMessage("later");
+        assertThat(awaitFailure(failing, Throwable.class)).hasMessage("later");
         assertThat(vertx.deploymentIDs()).isEmpty();
 
         await(start(directory));
@@ -145,7 +145,7 @@ class EmbeddedLifecycleTest {
 
     @Test
     void verticles_that_stop_still_reach_the_peers_of_their_node() {
-        List<Integer> ports = FreePorts.some(2);
+        List<Integer> ports = FreePorts.allocate(2);
         String peers = "cluster.peers=a=localhost:" + ports.get(0) + ",b=localhost:" + ports.get(1);
         List<Future<EmbeddedKvorum>> nodes = List.of("a", "b").stream()
                 .map(id -> Configs.of(

@@ -1,7 +1,7 @@
 package io.kvorum.embed;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -73,7 +73,7 @@ class KvorumVerticleTest {
 
     @Test
     void several_instances_are_refused_before_any_starts() {
-        assertThat(failure(vertx.deployVerticle(NAME, options().setInstances(2)), IllegalArgumentException.class))
+        assertThat(awaitFailure(vertx.deployVerticle(NAME, options().setInstances(2)), IllegalArgumentException.class))
                 .hasMessageContainingAll("one instance, got 2", "node.eventLoops");
         assertThat(directory).isEmptyDirectory();
     }
@@ -154,9 +154,9 @@ class KvorumVerticleTest {
         occupyDefaultId(vertx);
         DeploymentOptions defaults = new DeploymentOptions().setConfig(JsonObject.of("kvorum", JsonObject.of()));
 
-        assertThat(failure(vertx.deployVerticle(NAME), IllegalArgumentException.class))
+        assertThat(awaitFailure(vertx.deployVerticle(NAME), IllegalArgumentException.class))
                 .hasMessageContaining("empty configuration");
-        assertThat(failure(vertx.deployVerticle(NAME, defaults), IllegalStateException.class))
+        assertThat(awaitFailure(vertx.deployVerticle(NAME, defaults), IllegalStateException.class))
                 .hasMessageContaining("\"node1\" is already running");
     }
 

@@ -5,9 +5,9 @@ import static io.kvorum.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.config.ConfigLoader;
+import io.kvorum.testing.ApiBaseline;
 import io.kvorum.testing.FreePorts;
 import io.kvorum.testing.Http;
-import io.kvorum.testing.PublicList;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -38,7 +38,7 @@ class PublicAnswersTest {
     @BeforeAll
     static void start(Vertx provided) {
         vertx = provided;
-        List<Integer> ports = FreePorts.some(3);
+        List<Integer> ports = FreePorts.allocate(3);
         List<Future<EmbeddedKvorum>> starting = new ArrayList<>();
         for (int port : ports) {
             JsonArray peers = new JsonArray();
@@ -95,7 +95,7 @@ class PublicAnswersTest {
         asked.http("GET /health/live", JSON, "");
         asked.http("GET /health/ready", JSON, "");
         asked.http("GET /metrics", JSON, "");
-        PublicList.mustBeAmong(asked.lines(), "answers");
+        ApiBaseline.assertStillOffered(asked.lines(), "answers");
     }
 
     @Test
@@ -114,13 +114,13 @@ class PublicAnswersTest {
         asked.bus("delete", key);
         asked.bus("get", key.copy().put("r", "quorum"));
         asked.bus("get", key.copy().put("r", 4));
-        PublicList.mustBeAmong(asked.lines(), "messages");
+        ApiBaseline.assertStillOffered(asked.lines(), "messages");
     }
 
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no file descriptors to count")
     void every_series_of_the_release_is_among_the_metrics() {
         assertThat(Http.put(url("/kv/c"), "one").status()).isEqualTo(200);
-        PublicList.mustBeAmong(Answers.series(Http.get(url("/metrics")).body()), "metrics");
+        ApiBaseline.assertStillOffered(Answers.series(Http.get(url("/metrics")).body()), "metrics");
     }
 }

@@ -5,9 +5,9 @@ import static io.kvorum.embed.Answers.LINES;
 import static io.kvorum.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.testing.ApiBaseline;
 import io.kvorum.testing.EventSource;
 import io.kvorum.testing.Http;
-import io.kvorum.testing.PublicList;
 import io.kvorum.testing.TestNodes;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.json.JsonArray;
@@ -77,7 +77,7 @@ class PublicLwwAnswersTest {
         asked.http("GET /cluster/nodes", JSON, "");
         asked.http("GET /cluster/status", JSON, "");
         asked.http("POST /cluster/confirm", JSON, "");
-        PublicList.mustBeAmong(asked.lines(), "answers-lww");
+        ApiBaseline.assertStillOffered(asked.lines(), "answers-lww");
     }
 
     private void askForDocumentsAndEnds() {
@@ -165,7 +165,7 @@ class PublicLwwAnswersTest {
     void every_series_of_a_quota_in_the_release_is_among_the_metrics() {
         List<String> all =
                 Answers.series(Http.get(nodes.url("node1", "/metrics")).body());
-        PublicList.mustBeAmong(
+        ApiBaseline.assertStillOffered(
                 all.stream().filter(series -> series.contains("quota")).toList(), "metrics-quotas");
     }
 
@@ -189,7 +189,7 @@ class PublicLwwAnswersTest {
         asked.bus("get", key.copy().put("wait", "20s"));
         asked.bus("batch", JsonObject.of("items", JsonArray.of(key.copy().put("op", "get"))));
         asked.bus("delete", key.copy().put("take", true));
-        PublicList.mustBeAmong(asked.lines(), "messages-lww");
+        ApiBaseline.assertStillOffered(asked.lines(), "messages-lww");
     }
 
     @Test
@@ -215,7 +215,7 @@ class PublicLwwAnswersTest {
             assertThat(Http.delete(url).status()).isEqualTo(200);
             addNext("delete", events);
         }
-        PublicList.mustBeAmong(asked.lines(), "events");
+        ApiBaseline.assertStillOffered(asked.lines(), "events");
     }
 
     private void addNext(String name, EventSource events) {

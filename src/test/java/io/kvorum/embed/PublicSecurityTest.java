@@ -2,9 +2,9 @@ package io.kvorum.embed;
 
 import static io.kvorum.embed.Answers.JSON;
 
+import io.kvorum.testing.ApiBaseline;
 import io.kvorum.testing.Http;
 import io.kvorum.testing.LoggedLines;
-import io.kvorum.testing.PublicList;
 import io.kvorum.testing.TestAccounts;
 import io.kvorum.testing.TestAuthority;
 import io.kvorum.testing.TestNodes;
@@ -35,7 +35,7 @@ class PublicSecurityTest {
 
         try (LoggedLines audit = LoggedLines.of("kvorum.audit");
                 TestNodes nodes = new TestNodes(directory.resolve("data")).with(settings.toArray(String[]::new))) {
-            nodes.startUnmet("node1");
+            nodes.startWithoutAwaitingPeers("node1");
             // A node sends its time only once it has reached the level that accepts ids.
             String ready = nodes.url("node1", "/health/ready");
             Awaitility.await().until(() -> Http.get(ready).header("X-Kvorum-Time") != null);
@@ -62,7 +62,7 @@ class PublicSecurityTest {
                     .stream()
                     .filter(series -> series.matches("kvorum_(tls|access)_.*"))
                     .forEach(offered::add);
-            PublicList.mustBeAmong(offered, "security");
+            ApiBaseline.assertStillOffered(offered, "security");
         }
     }
 }

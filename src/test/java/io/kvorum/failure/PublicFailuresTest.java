@@ -1,6 +1,6 @@
 package io.kvorum.failure;
 
-import io.kvorum.testing.PublicList;
+import io.kvorum.testing.ApiBaseline;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +13,7 @@ class PublicFailuresTest {
 
     @Test
     void every_failure_of_the_release_has_the_same_code_and_statuses() {
-        PublicList.mustBeAmong(
+        ApiBaseline.assertStillOffered(
                 Arrays.stream(FailureCode.values())
                         .map(PublicFailuresTest::line)
                         .toList(),

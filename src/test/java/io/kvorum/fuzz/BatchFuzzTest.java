@@ -7,11 +7,11 @@ import io.kvorum.bus.StorageMessages.Wanted;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.protocol.FetchCodec;
-import io.kvorum.protocol.FetchCodec.Asked;
+import io.kvorum.protocol.FetchCodec.FetchItem;
 import io.kvorum.protocol.PurgeCodec;
 import io.kvorum.protocol.ReplicateCodec;
 import io.kvorum.protocol.ReplicateCodec.Batch;
-import io.kvorum.replication.Replicas.Held;
+import io.kvorum.replication.Replicas.DigestedRecord;
 import io.kvorum.replication.purge.PurgeRequest;
 import io.kvorum.replication.purge.PurgeRequest.Tombstone;
 import io.kvorum.version.MalformedRecordException;
@@ -174,20 +174,20 @@ class BatchFuzzTest {
             List<byte[]> lines = written(body);
             Verify.that(lines.size() <= MAX, "it has too many lines");
             List<Optional<KvorumException>> results =
-                    batch.results(Collections.nCopies(batch.good().size(), Optional.of(merged)));
+                    batch.results(Collections.nCopies(batch.validRecords().size(), Optional.of(merged)));
             Verify.equal(results.size(), lines.size());
             int good = 0;
             for (int i = 0; i < lines.size(); i++) {
                 Record record = record(lines.get(i));
                 if (record != null && isKey(record.key())) {
                     Verify.that(results.get(i).equals(Optional.of(merged)), "line " + i + " is good");
-                    Verify.equal(batch.good().get(good++).line(), lines.get(i));
+                    Verify.equal(batch.validRecords().get(good++).line(), lines.get(i));
                 } else {
                     Verify.that(!results.get(i).equals(Optional.of(merged)), "line " + i + " is no record");
                 }
             }
-            Verify.equal(batch.good().size(), good);
-            List<byte[]> answers = lines(ReplicateCodec.encodeAnswer(results));
+            Verify.equal(batch.validRecords().size(), good);
+            List<byte[]> answers = lines(ReplicateCodec.encodeResponse(results));
             Verify.equal(answers.size(), lines.size());
         }
 
@@ -202,7 +202,8 @@ class BatchFuzzTest {
     }
 
     private static final class Keys extends LinesTarget<List<Wanted>> {
-        private static final Held HELD = new Held(Record.of("hello", Versioned.empty()), new RecordDigest(1, -1));
+        private static final DigestedRecord HELD =
+                new DigestedRecord(Record.of("hello", Versioned.empty()), new RecordDigest(1, -1));
 
         Keys() {
             super(List.of(
@@ -213,8 +214,8 @@ class BatchFuzzTest {
                     " \"\\u00e9\\/\" \n".getBytes(UTF_8)));
         }
 
-        private static byte[] line(String key, Held held) {
-            return FetchCodec.encodeRequest(List.of(new Asked(key, held))).getBytes();
+        private static byte[] line(String key, DigestedRecord held) {
+            return FetchCodec.encodeRequest(List.of(new FetchItem(key, held))).getBytes();
         }
 
         @Override
@@ -370,7 +371,7 @@ class BatchFuzzTest {
 
         @Override
         public List<Future<Void>> parse(byte[] body) {
-            return ReplicateCodec.decodeAnswer(Buffer.buffer(body), expected(body));
+            return ReplicateCodec.decodeResponse(Buffer.buffer(body), expected(body));
         }
 
         @Override
@@ -395,14 +396,14 @@ class BatchFuzzTest {
     private static final class FetchResults extends LinesTarget<List<Future<Record>>> {
         private final List<String> keys;
         /** The first key is one that the asker holds something of. */
-        private final Map<String, Held> held;
+        private final Map<String, DigestedRecord> held;
 
         FetchResults(List<byte[]> records) {
             super(corpus(records));
             keys = records.subList(0, MAX).stream()
                     .map(line -> record(line).key())
                     .toList();
-            held = Map.of(keys.get(0), new Held(record(records.get(0)), new RecordDigest(1, -1)));
+            held = Map.of(keys.get(0), new DigestedRecord(record(records.get(0)), new RecordDigest(1, -1)));
         }
 
         private static List<byte[]> corpus(List<byte[]> records) {
@@ -421,10 +422,10 @@ class BatchFuzzTest {
 
         @Override
         public List<Future<Record>> parse(byte[] body) {
-            List<Asked> asked = expected(body).stream()
-                    .map(key -> new Asked(key, held.get(key)))
+            List<FetchItem> asked = expected(body).stream()
+                    .map(key -> new FetchItem(key, held.get(key)))
                     .toList();
-            return FetchCodec.decodeAnswer(Buffer.buffer(body), asked);
+            return FetchCodec.decodeResponse(Buffer.buffer(body), asked);
         }
 
         @Override
@@ -433,7 +434,7 @@ class BatchFuzzTest {
             Verify.equal(lines.size(), expected(body).size());
             for (int i = 0; i < lines.size(); i++) {
                 Record record = record(lines.get(i));
-                Held known = held.get(keys.get(i));
+                DigestedRecord known = held.get(keys.get(i));
                 if (known != null && new String(lines.get(i), UTF_8).equals("{\"same\":true}")) {
                     Verify.equal(results.get(i).result(), known.record());
                 } else if (new String(lines.get(i), UTF_8).equals("null")) {

@@ -3,7 +3,6 @@ package io.kvorum.fuzz;
 import static io.kvorum.testing.Futures.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.kvorum.testing.Requests;
 import io.kvorum.bus.CoordinatorMessages.Read;
 import io.kvorum.bus.CoordinatorMessages.Write;
 import io.kvorum.bus.NodeBus;
@@ -21,6 +20,7 @@ import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
+import io.kvorum.testing.Requests;
 import io.kvorum.version.ContextToken;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Value;
@@ -68,7 +68,7 @@ class BusMessageFuzzTest {
         new NodeBus(new VertxBus(vertx), "node1").serve(NodeBus.Part.REQUESTS, question -> {
             asked = question instanceof Read read
                     ? read.request()
-                    : ((Write) question).request().unless(Abandonment.NEVER);
+                    : ((Write) question).request().withAbandonment(Abandonment.NEVER);
             return Future.succeededFuture(answer(asked));
         });
         new KvBusRoutes(vertx, KvorumConfig.defaults(), new StoppedClock(), new FollowerLimit(0)).start();
@@ -282,7 +282,12 @@ class BusMessageFuzzTest {
                     && (value != null || sent.operation().equals("delete"));
             ContextToken context = token == null ? null : ContextToken.of(Versioned.empty());
             return good
-                    ? Requests.write(key, value, options.with(RequestFields.CONTEXT, context).with(RequestFields.W, level(body.get("w"))), deadline, false)
+                    ? Requests.write(
+                            key,
+                            value,
+                            options.with(RequestFields.CONTEXT, context).with(RequestFields.W, level(body.get("w"))),
+                            deadline,
+                            false)
                     : null;
         }
 

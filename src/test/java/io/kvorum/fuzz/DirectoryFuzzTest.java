@@ -8,7 +8,7 @@ import io.kvorum.request.Directory;
 import io.kvorum.storage.StorageRig;
 import io.kvorum.storage.table.ListedPage;
 import io.kvorum.storage.table.MemoryStore;
-import io.kvorum.testing.SlowDirectory;
+import io.kvorum.testing.ListingOracle;
 import io.kvorum.testing.Versions;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,9 +96,9 @@ class DirectoryFuzzTest {
                     keys.stream().filter(key -> key.startsWith(sent.prefix())).toList();
             Verify.equal(
                     listed.stream()
-                            .map(key -> SlowDirectory.nameOf(key, prefix, delimiter))
+                            .map(key -> ListingOracle.nameOf(key, prefix, delimiter))
                             .toList(),
-                    SlowDirectory.names(readable, prefix, delimiter, sent.after()));
+                    ListingOracle.names(readable, prefix, delimiter, sent.after()));
         }
 
         @Override

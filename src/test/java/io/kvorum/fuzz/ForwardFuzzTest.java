@@ -2,7 +2,6 @@ package io.kvorum.fuzz;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.kvorum.testing.Requests;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.fuzz.Input.Origin;
@@ -13,6 +12,7 @@ import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
+import io.kvorum.testing.Requests;
 import io.kvorum.version.ContextToken;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.MalformedRecordException;
@@ -189,7 +189,7 @@ class ForwardFuzzTest {
                 List<String> nodes = List.of("node1", "node2", "node3").subList(0, random.nextInt(4));
                 QuorumResult quorumResult = new QuorumResult(3, 1 + random.nextInt(3), 3, nodes, random.nextBoolean());
                 byte[] body =
-                        ForwardCodec.encodeAnswer(new WriteAnswer(KEY, state, state.maxTimestamp(), quorumResult));
+                        ForwardCodec.encodeResponse(new WriteAnswer(KEY, state, state.maxTimestamp(), quorumResult));
                 heads.add(Arrays.copyOf(body, newline(body)));
             }
             headChanges = new Changes(heads);
@@ -216,7 +216,7 @@ class ForwardFuzzTest {
 
         @Override
         public WriteAnswer parse(Input input) throws MalformedRecordException {
-            return ForwardCodec.decodeAnswer(KEY, input.bytes());
+            return ForwardCodec.decodeResponse(KEY, input.bytes());
         }
 
         @Override
@@ -227,7 +227,7 @@ class ForwardFuzzTest {
         @Override
         public void accepted(Input input, WriteAnswer answer) throws MalformedRecordException {
             byte[] body = input.bytes();
-            Verify.equal(ForwardCodec.decodeAnswer(KEY, ForwardCodec.encodeAnswer(answer)), answer);
+            Verify.equal(ForwardCodec.decodeResponse(KEY, ForwardCodec.encodeResponse(answer)), answer);
             JsonNode head = JsonOracle.object(Arrays.copyOf(body, newline(body)), NAMES);
             Verify.that(head != null && head.size() == NAMES.size(), "its first line is not plainly one");
             List<String> nodes = new ArrayList<>();

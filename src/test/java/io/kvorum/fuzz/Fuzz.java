@@ -54,7 +54,7 @@ final class Fuzz<I, O> {
 
     /** The run's seed. Corpora are made from it too. */
     static long seed() {
-        return Seeds.of("fuzz.seed");
+        return Seeds.fromProperty("fuzz.seed");
     }
 
     /** Runs as many inputs as the command line says; fails at the first that the parser handles wrongly. */

@@ -49,8 +49,8 @@ class TopologyFuzzTest {
         }
 
         private static Topology withMoves(Topology topology) {
-            Topology grown = Topologies.switched(Topologies.moving(Topologies.applied(topology, "a"), "a"));
-            return Topologies.moving(Topologies.applied(grown, "bc"), "ab");
+            Topology grown = Topologies.switched(Topologies.moving(Topologies.withApplicants(topology, "a"), "a"));
+            return Topologies.moving(Topologies.withApplicants(grown, "bc"), "ab");
         }
 
         private static Topology changed(Topology topology, int node, Random random) {

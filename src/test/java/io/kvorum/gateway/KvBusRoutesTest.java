@@ -242,7 +242,7 @@ class KvBusRoutesTest {
         coordinator = message ->
                 Future.succeededFuture(new WriteAnswer("k", written(((WriteRequest) message).value()), TIME, EVIDENCE));
         JsonObject message = new JsonObject();
-        RequestFields.members(field -> field.isInMessage(Operation.PUT))
+        RequestFields.jsonFields(field -> field.isInMessage(Operation.PUT))
                 .keySet()
                 .forEach(message::putNull);
         assertError(ask("put", message), "invalid_request", "\"key\" is missing");

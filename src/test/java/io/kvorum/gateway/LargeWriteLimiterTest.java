@@ -22,7 +22,7 @@ class LargeWriteLimiterTest {
     private final List<Promise<String>> begun = new ArrayList<>();
 
     private Future<String> pass(int bytes) {
-        return largeWrites.pass(bytes, 1_000, () -> {
+        return largeWrites.throttle(bytes, 1_000, () -> {
             Promise<String> work = Promise.promise();
             begun.add(work);
             return work.future();
@@ -67,8 +67,8 @@ class LargeWriteLimiterTest {
 
     @Test
     void one_whose_turn_does_not_come_in_time_fails_and_is_never_begun() {
-        largeWrites.pass(LARGE, 1_000, () -> Promise.<String>promise().future());
-        Future<String> late = largeWrites.pass(LARGE, 50, () -> Future.failedFuture("it was begun"));
+        largeWrites.throttle(LARGE, 1_000, () -> Promise.<String>promise().future());
+        Future<String> late = largeWrites.throttle(LARGE, 50, () -> Future.failedFuture("it was begun"));
         Future<String> patient = pass(LARGE);
         clock.advanceMillis(50);
         scheduler.runOne();
@@ -104,7 +104,7 @@ class LargeWriteLimiterTest {
         pass(LARGE);
         List<Future<String>> through = new ArrayList<>();
         for (int i = 0; i < 50_000; i++) {
-            through.add(largeWrites.pass(LARGE, 1_000, () -> Future.failedFuture("malformed")));
+            through.add(largeWrites.throttle(LARGE, 1_000, () -> Future.failedFuture("malformed")));
         }
         begun.get(0).complete("");
         assertThat(through).allMatch(Future::failed);
@@ -115,7 +115,7 @@ class LargeWriteLimiterTest {
     @Test
     void work_that_fails_or_throws_makes_room() {
         Future<String> failing = pass(LARGE);
-        Future<String> throwing = largeWrites.pass(LARGE, 1_000, () -> {
+        Future<String> throwing = largeWrites.throttle(LARGE, 1_000, () -> {
             throw new IllegalStateException("thrown");
         });
         pass(LARGE);
@@ -124,6 +124,6 @@ class LargeWriteLimiterTest {
         assertThat(throwing.cause()).hasMessage("thrown");
         assertThat(begun).hasSize(2);
         begun.get(1).complete("");
-        assertThat(scheduler.waiting()).isZero();
+        assertThat(scheduler.pendingTasks()).isZero();
     }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.json.fast.Utf8;
 import io.kvorum.request.ListEntry;
+import io.kvorum.testing.ListingOracle;
 import io.kvorum.testing.Seeds;
-import io.kvorum.testing.SlowDirectory;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -32,14 +32,14 @@ class ListStartTest {
             String after = random.nextBoolean() ? null : text(random, 0, 3);
 
             String cursor = ListStart.cursor(from, after);
-            List<ListEntry> listed = SlowDirectory.names(keys, "", delimiter, cursor).stream()
+            List<ListEntry> listed = ListingOracle.names(keys, "", delimiter, cursor).stream()
                     .map(ListEntry::ofPrefix)
                     .toList();
 
             assertThat(cursor == null || cursor.equals(Utf8.requireEncodable(cursor)))
                     .isTrue();
             assertThat(ListStart.from(from, listed).stream().map(ListEntry::key).toList())
-                    .isEqualTo(SlowDirectory.names(keys, "", delimiter, after).stream()
+                    .isEqualTo(ListingOracle.names(keys, "", delimiter, after).stream()
                             .filter(name -> Utf8.compare(name, from) >= 0)
                             .toList());
         });

@@ -70,7 +70,7 @@ class WatchGatewayTest {
                 QuorumResult quorumResult = new QuorumResult(1, 1, 1, List.of("node1"), true);
                 return (Future<A>) Future.succeededFuture(new ReadAnswer(read.key(), stored, quorumResult));
             }
-            return (Future<A>) protocol.answer(question);
+            return (Future<A>) protocol.handle(question);
         }
 
         @Override
@@ -111,9 +111,9 @@ class WatchGatewayTest {
     }
 
     private void assertNothingIsLeft() {
-        assertThat(protocol.open()).isZero();
+        assertThat(protocol.openCount()).isZero();
         assertThat(limit.followers()).isZero();
-        assertThat(scheduler.waiting()).isZero();
+        assertThat(scheduler.pendingTasks()).isZero();
     }
 
     @Test
@@ -131,7 +131,7 @@ class WatchGatewayTest {
         assertThat(protocol.requests()).containsExactly(new WatchRequest("k", true, true, false, null));
         stored = value(1);
 
-        protocol.tell(RESYNC, put("k", stored));
+        protocol.emit(RESYNC, put("k", stored));
 
         assertThat(answer.result().versioned()).isEqualTo(stored);
         assertThat(reads).hasSize(2).allMatch(read -> read.r().equals(QuorumLevel.parse("one")));
@@ -144,8 +144,8 @@ class WatchGatewayTest {
         Future<ReadAnswer> answer = waitWhile("a:1");
         stored = Versioned.empty();
 
-        protocol.tell(RESYNC);
-        protocol.tell(SYNCED);
+        protocol.emit(RESYNC);
+        protocol.emit(SYNCED);
 
         assertThat(answer.succeeded()).isTrue();
     }
@@ -154,9 +154,9 @@ class WatchGatewayTest {
     void without_a_change_it_reads_again_only_at_the_end() {
         stored = value(1);
         Future<ReadAnswer> answer = waitWhile("*");
-        protocol.tell(RESYNC, put("k", stored), SYNCED);
+        protocol.emit(RESYNC, put("k", stored), SYNCED);
         stored = value(2);
-        protocol.tell(put("k", stored), SYNCED);
+        protocol.emit(put("k", stored), SYNCED);
 
         assertThat(millisUntil(answer)).isEqualTo(WAIT_MILLIS);
         assertThat(answer.result().versioned()).isEqualTo(stored);
@@ -168,7 +168,7 @@ class WatchGatewayTest {
     void a_replica_that_lags_behind_the_event_is_read_again_soon() {
         stored = value(1);
         Future<ReadAnswer> answer = waitWhile("a:1");
-        protocol.tell(new WatchEvent.Expire("k", "id"));
+        protocol.emit(new WatchEvent.Expire("k", "id"));
         assertThat(answer.isComplete()).isFalse();
 
         stored = Versioned.empty();
@@ -191,7 +191,7 @@ class WatchGatewayTest {
         reads.clear();
         stored = value(1);
 
-        protocol.tell(put("k", stored));
+        protocol.emit(put("k", stored));
         pass(0);
 
         assertThat(answers).allMatch(answer -> answer.result().versioned().equals(stored));
@@ -205,7 +205,7 @@ class WatchGatewayTest {
         Future<ReadAnswer> unchanged = waitWhile("*");
         stored = value(2);
 
-        protocol.tell(STALE);
+        protocol.emit(STALE);
         assertThat(changed.succeeded()).isTrue();
         protocol.end(STALE);
 
@@ -225,7 +225,7 @@ class WatchGatewayTest {
         Future<JsonObject> first = overBus.next(follower);
         assertThatThrownBy(() -> overBus.next(follower)).hasMessageContaining("one request at a time");
 
-        protocol.tell(RESYNC, new WatchEvent.Delete("k"), SYNCED);
+        protocol.emit(RESYNC, new WatchEvent.Delete("k"), SYNCED);
         assertThat(first.result().encode().replace('"', '\''))
                 .isEqualTo("{'events':[{'event':'resync','id':'id0'},{'event':'delete','key':'k'},"
                         + "{'event':'synced','id':'id1'}],'last':false}");
@@ -241,9 +241,9 @@ class WatchGatewayTest {
         JsonFields follower = follow();
         overBus.next(follower);
         pass(BusFollowers.ABANDONED_MILLIS);
-        protocol.tell(SYNCED);
+        protocol.emit(SYNCED);
         pass(BusFollowers.ABANDONED_MILLIS - 1);
-        assertThat(protocol.open()).isOne();
+        assertThat(protocol.openCount()).isOne();
 
         pass(1);
 

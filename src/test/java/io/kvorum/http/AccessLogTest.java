@@ -38,8 +38,8 @@ class AccessLogTest {
     void a_key_cannot_pass_for_anything_else_in_the_log() {
         assertThat(linesOfTwoReads("/kv/a%22%20code=no%5C%0AWARN%20%E2%80%AE%C3%A9", "log.keys=all"))
                 .allMatch(line -> line.contains(" key=\"a\\\" code=no\\\\\\u000aWARN \\u202eé\""));
-        assertThat(AccessLog.quoted("x".repeat(1_025))).isEqualTo("\"" + "x".repeat(1_024) + "\"...");
-        assertThat(AccessLog.quoted("%zz")).as("no text at all").isEqualTo("\"%zz\"");
+        assertThat(AccessLog.quoteKey("x".repeat(1_025))).isEqualTo("\"" + "x".repeat(1_024) + "\"...");
+        assertThat(AccessLog.quoteKey("%zz")).as("no text at all").isEqualTo("\"%zz\"");
     }
 
     @Test

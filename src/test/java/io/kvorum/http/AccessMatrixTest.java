@@ -17,7 +17,7 @@ import io.kvorum.runtime.SecureEntropy;
 import io.kvorum.testing.Http;
 import io.kvorum.testing.NeedsLoopbackAliases;
 import io.kvorum.testing.RawHttp;
-import io.kvorum.testing.RawHttp.Answer;
+import io.kvorum.testing.RawHttp.Response;
 import io.kvorum.testing.SignedHeaders;
 import io.kvorum.testing.TestAccounts;
 import io.kvorum.testing.TestAuthority;
@@ -131,20 +131,20 @@ class AccessMatrixTest {
                                 .issue(caller, NODES.get(caller), builder -> builder.addExtendedKeyUsageServerAuth()
                                         .addSanDnsName("localhost"))
                         : null;
-                assertColumn(nodes, caller, caller, own.context(shown).getSocketFactory());
+                assertColumn(nodes, caller, caller, own.clientContext(shown).getSocketFactory());
             }
             assertColumn(
                     nodes,
                     "a client under a member's name",
                     "nobody",
-                    own.context(own.client("node2")).getSocketFactory());
+                    own.clientContext(own.client("node2")).getSocketFactory());
             assertColumn(
                     nodes,
                     "an account by certificate",
                     "read",
-                    own.context(other.client("till")).getSocketFactory());
+                    own.clientContext(other.client("till")).getSocketFactory());
             for (Row row : rows()) {
-                Answer plain = RawHttp.send(
+                Response plain = RawHttp.send(
                         nodes.node("node1").port(),
                         row.method(),
                         row.target(),
@@ -163,7 +163,7 @@ class AccessMatrixTest {
     @ValueSource(booleans = {true, false})
     void the_event_bus_is_trusted_or_not_served(boolean served) {
         try (TestNodes nodes = new TestNodes(directory).with(accounts().setting(), "access.bus=" + served)) {
-            nodes.startUnmet("node1");
+            nodes.startWithoutAwaitingPeers("node1");
             for (String address : Stream.concat(
                             Stream.of(Operation.values()).map(Operation::wireName), Stream.of("batch"))
                     .toList()) {
@@ -220,7 +220,7 @@ class AccessMatrixTest {
         for (String id : List.of("node2", "node1")) {
             nodes.with(Stream.concat(proof.apply(id).stream(), Stream.of(accounts))
                             .toArray(String[]::new))
-                    .startUnmet(id);
+                    .startWithoutAwaitingPeers(id);
         }
         Awaitility.await().until(() -> !await(bus(nodes, "get", new JsonObject().put("key", "first")))
                 .containsKey("error"));
@@ -240,7 +240,7 @@ class AccessMatrixTest {
         for (int first = 0; first < rows.size(); first += together) {
             try (RawHttp http = new RawHttp(nodes.node("node1").port(), sockets, "127.0.1." + ++sources)) {
                 for (Row row : rows.subList(first, Math.min(rows.size(), first + together))) {
-                    Answer answer = ask(http, row, caller, sockets instanceof SSLSocketFactory);
+                    Response answer = ask(http, row, caller, sockets instanceof SSLSocketFactory);
                     boolean mustSayRight = (answer.status() == 401 || answer.status() == 403)
                             && !row.method().equals("HEAD");
                     if (answer.status() != row.statuses().get(column)
@@ -253,7 +253,7 @@ class AccessMatrixTest {
         assertThat(wrong).as(caller).isEmpty();
     }
 
-    private Answer ask(RawHttp http, Row row, String caller, boolean isTls) {
+    private Response ask(RawHttp http, Row row, String caller, boolean isTls) {
         String target = row.target().replace(ApiRouter.KEY, "shop/1");
         byte[] body = List.of("PUT", "POST").contains(row.method()) ? "{\"value\":\"v\"}".getBytes(UTF_8) : null;
         Map<String, String> headers = new LinkedHashMap<>(Map.of(InternalHeaders.CLUSTER, "kvorum"));
@@ -275,7 +275,7 @@ class AccessMatrixTest {
                         target,
                         body,
                         headers)
-                : SignedHeaders.inTurns(headers);
+                : SignedHeaders.flatten(headers);
         http.write(RawHttp.request(row.method(), target, body, sent));
         return http.read(row.method().equals("HEAD"));
     }

@@ -44,7 +44,7 @@ class AdmissionTest {
             second.write(RawHttp.request("GET", "/kv/b", null));
             await().until(() -> api.admission.requests() == 2);
 
-            RawHttp.Answer refused = api.send("GET", "/kv/c");
+            RawHttp.Response refused = api.send("GET", "/kv/c");
             assertThat(refused.status()).isEqualTo(503);
             assertThat(refused.json().getString("code")).isEqualTo("overloaded");
             assertThat(refused.header("Retry-After")).isEqualTo("1");
@@ -130,7 +130,7 @@ class AdmissionTest {
 
             try (RawHttp refused = api.connect()) {
                 refused.write(announced(LARGE_BYTES));
-                RawHttp.Answer answer = refused.read();
+                RawHttp.Response answer = refused.read();
                 assertThat(answer.status()).isEqualTo(503);
                 assertThat(answer.json().getString("code")).isEqualTo("overloaded");
                 assertThat(answer.header("Retry-After")).isEqualTo("1");
@@ -202,7 +202,7 @@ class AdmissionTest {
                     + "Content-Length: 100000\r\n\r\nhalf");
             await().until(() -> api.admission.requests() == 1);
             api.clock.resume();
-            RawHttp.Answer answer = half.read();
+            RawHttp.Response answer = half.read();
             assertThat(answer.status()).isEqualTo(408);
             assertThat(answer.header("Connection")).isEqualTo("close");
             assertThat(answer.json().getString("code")).isEqualTo("request_timeout");
@@ -286,7 +286,7 @@ class AdmissionTest {
             assertThat(api.send("GET", "/health/live").header("Connection")).isNull();
             api.status = HealthSource.Status.STOPPING;
 
-            RawHttp.Answer refused = api.sendBody("PUT", "/kv/a", "{\"value\":\"x\"}");
+            RawHttp.Response refused = api.sendBody("PUT", "/kv/a", "{\"value\":\"x\"}");
 
             assertThat(refused.json().getString("outcome")).isEqualTo("not_applied");
             assertThat(refused.header("Connection")).isEqualTo("close");
@@ -298,18 +298,18 @@ class AdmissionTest {
         try (ApiFixture api = ApiFixture.alone()) {
             api.status = HealthSource.Status.STARTING;
             api.topology = null;
-            RawHttp.Answer refused = api.send("GET", "/kv/a");
+            RawHttp.Response refused = api.send("GET", "/kv/a");
             assertThat(refused.status()).isEqualTo(503);
             assertThat(refused.json().getString("code")).isEqualTo("not_ready");
             assertThat(refused.header("Retry-After")).isEqualTo("1");
-            RawHttp.Answer write = api.sendBody("PUT", "/kv/a", "{\"value\":\"x\"}");
+            RawHttp.Response write = api.sendBody("PUT", "/kv/a", "{\"value\":\"x\"}");
             assertThat(write.json().getString("outcome")).isEqualTo("not_applied");
             assertThat(api.send("GET", "/health/live").json().getString("status"))
                     .isEqualTo("up");
-            RawHttp.Answer ready = api.send("GET", "/health/ready");
+            RawHttp.Response ready = api.send("GET", "/health/ready");
             assertThat(ready.status()).isEqualTo(503);
             assertThat(ready.json().getString("stage")).isEqualTo("starting");
-            RawHttp.Answer health = api.send("GET", "/health");
+            RawHttp.Response health = api.send("GET", "/health");
             assertThat(health.status()).isEqualTo(200);
             assertThat(health.json().getString("status")).isEqualTo("starting");
             assertThat(health.json().getBoolean("ready")).isFalse();
@@ -318,7 +318,7 @@ class AdmissionTest {
             assertThat(health.json().getValue("epoch")).isNull();
             assertThat(api.send("GET", "/cluster/nodes").json().getString("code"))
                     .isEqualTo("not_ready");
-            RawHttp.Answer ping = api.send("GET", "/internal/ping");
+            RawHttp.Response ping = api.send("GET", "/internal/ping");
             assertThat(ping.json().getString("code")).isEqualTo("not_ready");
             assertThat(ping.header("X-Kvorum-Node")).isEqualTo("node1");
         }

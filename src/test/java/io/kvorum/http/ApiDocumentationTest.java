@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** The document of the API tells of all there is. */
 class ApiDocumentationTest {
-    private static final Pattern ROUTE = Pattern.compile("path\\(Audience\\.(?!NODES)\\w+, \"([^\"]+)\"\\)");
+    private static final Pattern ROUTE = Pattern.compile("addPath\\(Audience\\.(?!NODES)\\w+, \"([^\"]+)\"\\)");
 
     private final String document = read("src/docs/reference/api.md");
 

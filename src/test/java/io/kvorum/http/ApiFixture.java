@@ -34,7 +34,7 @@ import io.kvorum.request.WriteAnswer;
 import io.kvorum.ring.Ring;
 import io.kvorum.runtime.FileWatch;
 import io.kvorum.testing.Configs;
-import io.kvorum.testing.ForgottenLevels;
+import io.kvorum.testing.NoOpLevelPorts;
 import io.kvorum.testing.PausableClock;
 import io.kvorum.testing.RawHttp;
 import io.kvorum.testing.Rings;
@@ -78,7 +78,7 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
     public volatile Topology topology =
             Topology.initial(List.of(new Member(NODE, "localhost:8080"), new Member("node2", "localhost:8081")));
 
-    public volatile Levels levels = ForgottenLevels.first(NODE);
+    public volatile Levels levels = NoOpLevelPorts.levelOne(NODE);
 
     /** What all bodies may take together. */
     static final long BODY_BYTES = 64L << 20;
@@ -255,15 +255,15 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
         return new RawHttp(port());
     }
 
-    public RawHttp.Answer send(String method, String target, String... headers) {
+    public RawHttp.Response send(String method, String target, String... headers) {
         return RawHttp.send(port(), method, target, null, headers);
     }
 
-    public RawHttp.Answer sendBody(String method, String target, String body, String... headers) {
+    public RawHttp.Response sendBody(String method, String target, String body, String... headers) {
         return RawHttp.send(port(), method, target, body.getBytes(UTF_8), headers);
     }
 
-    public RawHttp.Answer sendBytes(String method, String target, byte[] body, String... headers) {
+    public RawHttp.Response sendBytes(String method, String target, byte[] body, String... headers) {
         return RawHttp.send(port(), method, target, body, headers);
     }
 
@@ -313,7 +313,7 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
                         member.id().equals(NODE) ? Instant.parse("2026-01-02T03:04:05Z") : null))
                 .toList();
         Ring ring = Rings.of(topology.epoch(), topology.memberIds(), 150);
-        return new ClusterView("kvorum", topology, members, List.of(), new Layout(ring, Rings.USUAL), null);
+        return new ClusterView("kvorum", topology, members, List.of(), new Layout(ring, Rings.DEFAULT_QUORUM), null);
     }
 
     /** Answers {@link GetCluster}, and every other question with the function. */

@@ -36,7 +36,7 @@ class ApiRouterTest {
         api.close();
     }
 
-    private static void assertProblem(RawHttp.Answer answer, int status, String code) {
+    private static void assertProblem(RawHttp.Response answer, int status, String code) {
         assertThat(answer.status()).as(answer.text()).isEqualTo(status);
         assertThat(answer.header("Content-Type")).isEqualTo("application/problem+json");
         assertThat(answer.json().getString("code")).isEqualTo(code);
@@ -91,7 +91,7 @@ class ApiRouterTest {
         "PUT, /internal/topology, 'GET, HEAD, POST'",
     })
     void a_known_path_under_another_method_is_405_and_names_the_allowed(String method, String path, String allow) {
-        RawHttp.Answer answer = api.send(method, path);
+        RawHttp.Response answer = api.send(method, path);
         assertProblem(answer, 405, "method_not_allowed");
         assertThat(answer.header("Allow")).isEqualTo(allow);
     }
@@ -169,7 +169,7 @@ class ApiRouterTest {
             try (RawHttp http = api.connect()) {
                 http.write(target + " HTTP/1.1\r\nHost: x\r\nContent-Type: text/plain\r\n"
                         + headers.replace("; ", "\r\n") + "\r\n\r\n4\r\nbody\r\n0\r\n\r\n" + NEXT);
-                RawHttp.Answer answer = http.read();
+                RawHttp.Response answer = http.read();
                 assertProblem(answer, status, code);
                 assertThat(answer.header("Connection")).isEqualTo("close");
                 assertThat(http.isClosedByServer()).isTrue();
@@ -199,7 +199,7 @@ class ApiRouterTest {
             }
             http.write(requests.toString());
             for (int i = 0; i < 20; i++) {
-                RawHttp.Answer answer = http.read();
+                RawHttp.Response answer = http.read();
                 assertThat(answer.status()).isEqualTo(404);
                 assertThat(answer.header("X-Request-Id")).isEqualTo("r" + i);
             }
@@ -341,7 +341,7 @@ class ApiRouterTest {
                 "/cluster/owners/a"
             })
     void json_for_people_ends_with_a_newline(String target) {
-        RawHttp.Answer answer = api.send("GET", target);
+        RawHttp.Response answer = api.send("GET", target);
         assertThat(answer.status()).as(answer.text()).isIn(200, 404);
         assertThat(answer.text()).startsWith("{").endsWith("}\n");
         assertThat(api.send("HEAD", target).header("Content-Length")).isEqualTo(Integer.toString(answer.body().length));
@@ -386,7 +386,7 @@ class ApiRouterTest {
                 "GET /kv/k HTTP/1.1\r\nHost: a b\r\n\r\n")) {
             try (RawHttp http = api.connect()) {
                 http.write(request);
-                RawHttp.Answer answer = http.read();
+                RawHttp.Response answer = http.read();
                 assertProblem(answer, 400, "invalid_request");
                 assertThat(answer.json().getString("detail")).contains("Host");
             }

@@ -62,7 +62,7 @@ class CommonReadersTest {
         return state(sibling("a", 1, Value.json(DOCUMENT)));
     }
 
-    private static Stream<String> lines(RawHttp.Answer head, byte[] body) {
+    private static Stream<String> lines(RawHttp.Response head, byte[] body) {
         boolean isUtf8 = head.header("Content-Type").endsWith("; charset=utf-8");
         return LINE_END.splitAsStream(new String(body, isUtf8 ? UTF_8 : ISO_8859_1));
     }
@@ -87,11 +87,11 @@ class CommonReadersTest {
     @Test
     void a_watch_delivers_keys_values_documents_and_details() {
         FakeFollowers followers = new FakeFollowers();
-        api.coordinator = followers::answer;
+        api.coordinator = followers::handle;
         try (RawHttp http = api.connect()) {
             http.write(RawHttp.request("GET", "/kv?watch=True&values=True&state=False", null));
-            RawHttp.Answer head = http.readHead();
-            followers.tell(
+            RawHttp.Response head = http.readHead();
+            followers.emit(
                     FakeFollowers.put(TEXT, ApiFixture.text(TEXT)),
                     FakeFollowers.put(TEXT, document()),
                     new WatchEvent.Delete(TEXT),
@@ -114,7 +114,7 @@ class CommonReadersTest {
     @Test
     void a_watch_that_is_refused_in_an_event_delivers_the_detail() {
         api.coordinator = question -> Future.failedFuture(failure());
-        RawHttp.Answer answer = api.send("GET", "/kv?watch", "Accept", "text/event-stream");
+        RawHttp.Response answer = api.send("GET", "/kv?watch", "Accept", "text/event-stream");
 
         assertThat(data(lines(answer, answer.body())))
                 .extracting(stale -> stale.getString("detail"))
@@ -132,7 +132,7 @@ class CommonReadersTest {
                 : Future.failedFuture(failure());
         try (RawHttp http = api.connect()) {
             http.write(RawHttp.request("GET", "/kv?values", null, "Accept", LINES));
-            RawHttp.Answer head = http.readHead();
+            RawHttp.Response head = http.readHead();
 
             List<JsonObject> lines = lines(head, bodyUpTo(http, "{\"error\""))
                     .map(JsonObject::new)
@@ -158,7 +158,7 @@ class CommonReadersTest {
         Stream.of(TEXT, "document", "failing").forEach(key -> items.append(JsonObject.of("op", "get", "key", key))
                 .append('\n'));
 
-        RawHttp.Answer answer =
+        RawHttp.Response answer =
                 api.sendBody("POST", "/kv", items.toString(), "Content-Type", LINES, "X-Kvorum-Order", order);
 
         assertThat(lines(answer, answer.body()).map(JsonObject::new))

@@ -3,7 +3,7 @@ package io.kvorum.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.testing.RawHttp;
-import io.kvorum.testing.RawHttp.Answer;
+import io.kvorum.testing.RawHttp.Response;
 import io.kvorum.testing.TestAccounts;
 import io.micrometer.core.instrument.Timer;
 import java.nio.file.Path;
@@ -34,14 +34,14 @@ class ConsoleRoutesTest {
         open.close();
     }
 
-    private static Answer under(ApiFixture api, String host, String path) {
+    private static Response under(ApiFixture api, String host, String path) {
         try (RawHttp http = api.connect()) {
             http.write("GET " + path + " HTTP/1.1\r\nHost: " + host + "\r\n\r\n");
             return http.read();
         }
     }
 
-    private static void assertProblem(Answer answer, int status, String code, String... inDetail) {
+    private static void assertProblem(Response answer, int status, String code, String... inDetail) {
         assertThat(answer.status()).isEqualTo(status);
         assertThat(answer.json().getString("code")).isEqualTo(code);
         assertThat(answer.json().getString("detail")).contains(inDetail);
@@ -62,7 +62,7 @@ class ConsoleRoutesTest {
                 "/console/lib/uplot.css | text/css; charset=utf-8 | .uplot"
             })
     void a_file_comes_with_its_type_and_the_policy(String path, String type, String part) {
-        Answer file = open.send("GET", path);
+        Response file = open.send("GET", path);
 
         assertThat(file.status()).isEqualTo(200);
         assertThat(file.text()).containsIgnoringCase(part);

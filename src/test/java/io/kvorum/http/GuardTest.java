@@ -7,7 +7,7 @@ import io.kvorum.bus.StorageMessages;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.testing.NeedsLoopbackAliases;
 import io.kvorum.testing.RawHttp;
-import io.kvorum.testing.RawHttp.Answer;
+import io.kvorum.testing.RawHttp.Response;
 import io.kvorum.testing.SignedHeaders;
 import io.kvorum.testing.TestAccounts;
 import java.nio.file.Path;
@@ -55,7 +55,7 @@ class GuardTest {
         TestAccounts accounts = new TestAccounts(directory.resolve("accounts.json"));
         String shop = accounts.bearer("shop", "read:");
         try (ApiFixture api = ApiFixture.serving("http.origins=https://Shop.example.com:443/", accounts.setting())) {
-            Answer before = api.send("OPTIONS", "/kv/k", "Origin", PAGE, "Access-Control-Request-Method", "PUT");
+            Response before = api.send("OPTIONS", "/kv/k", "Origin", PAGE, "Access-Control-Request-Method", "PUT");
             assertThat(before.status()).isEqualTo(204);
             assertThat(before.headers())
                     .containsEntry("access-control-allow-origin", PAGE)
@@ -63,7 +63,7 @@ class GuardTest {
             assertThat(before.header("Access-Control-Allow-Methods")).contains("PUT");
             assertThat(api.send("OPTIONS", "/kv/", "Origin", PAGE).header("Access-Control-Allow-Methods"))
                     .contains("POST");
-            Answer nobody = api.sendBody("POST", "/kv", "[]", "Origin", PAGE);
+            Response nobody = api.sendBody("POST", "/kv", "[]", "Origin", PAGE);
             assertThat(nobody.status()).isEqualTo(401);
             assertThat(nobody.header("Access-Control-Allow-Origin")).isEqualTo(PAGE);
             assertThat(api.sendBody("POST", "/kv", "[]", "Origin", PAGE, "Authorization", shop)

@@ -28,7 +28,7 @@ public final class HttpParsers {
 
     private static Body body(WriteBody read) {
         return new Body(
-                read.value(), read.members() == null ? null : read.members().text("context"));
+                read.value(), read.fields() == null ? null : read.fields().text("context"));
     }
 
     public static String key(String raw, RequestRules rules) {
@@ -49,9 +49,9 @@ public final class HttpParsers {
     public static Query query(String query) {
         QueryParameters parameters = QueryParameters.parse(query, List.of("w", "timeoutMs", "returnBody"));
         return new Query(
-                (String) parameters.said(RequestFields.W),
-                (Long) parameters.said(RequestFields.TIMEOUT),
-                Boolean.TRUE.equals(parameters.said(RequestFields.RETURN_BODY)));
+                (String) parameters.rawValue(RequestFields.W),
+                (Long) parameters.rawValue(RequestFields.TIMEOUT),
+                Boolean.TRUE.equals(parameters.rawValue(RequestFields.RETURN_BODY)));
     }
 
     /** How welcome the media types are, in their order; see {@link Accept}. */

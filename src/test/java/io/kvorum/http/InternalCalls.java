@@ -75,7 +75,7 @@ public final class InternalCalls {
         } catch (RuntimeException e) {
             answer = Future.failedFuture(e);
         }
-        return answer.otherwise(failure -> Problems.answer(exchange, Problems.known(exchange, failure)))
+        return answer.otherwise(failure -> Problems.answer(exchange, Problems.toClientFailure(exchange, failure)))
                 .map(exchange::reply);
     }
 
@@ -108,12 +108,12 @@ public final class InternalCalls {
         }
 
         @Override
-        public boolean speaksAsNode() {
+        public boolean isTrustedAsNode() {
             return true;
         }
 
         @Override
-        public <T> T reauthenticated(Function<Caller, T> part) {
+        public <T> T withCurrentRights(Function<Caller, T> part) {
             return part.apply(caller());
         }
 
@@ -123,7 +123,7 @@ public final class InternalCalls {
         }
 
         @Override
-        public String remote() {
+        public String remoteAddress() {
             return "simulated";
         }
 
@@ -200,7 +200,7 @@ public final class InternalCalls {
         }
 
         @Override
-        public void whenGone(Runnable task) {}
+        public void onDisconnect(Runnable task) {}
 
         @Override
         public boolean hasFlag(RequestField<Boolean> flag) {
@@ -213,7 +213,7 @@ public final class InternalCalls {
         }
 
         @Override
-        public void endsWith(KvorumException failure) {
+        public void recordStreamFailure(KvorumException failure) {
             throw new UnsupportedOperationException("No call between nodes is a client's watch");
         }
 

@@ -90,7 +90,7 @@ class LocksOverHttpTest {
         return output.readLine();
     }
 
-    private static Http.Answer stored() {
+    private static Http.Response stored() {
         return Http.get("http://" + NODE.address() + "/kv/lock:report");
     }
 

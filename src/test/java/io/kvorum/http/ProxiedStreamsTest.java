@@ -109,13 +109,13 @@ class ProxiedStreamsTest {
                 .contains("content-length");
         coordinate(false, true);
         assertThat(inHttp10("GET", "close", "Accept: " + LINES, "")).startsWith("HTTP/1.0 503");
-        await().until(() -> api.admission.bodies().taken() == 0);
+        await().until(() -> api.admission.bodies().reservedBytes() == 0);
     }
 
     @Test
     void results_come_in_any_order_only_where_they_can_be_streamed() throws IOException {
         coordinate(false, false);
-        RawHttp.Answer streamed = api.sendBody("POST", "/kv", ITEM, "Content-Type", LINES, "X-Kvorum-Order", "any");
+        RawHttp.Response streamed = api.sendBody("POST", "/kv", ITEM, "Content-Type", LINES, "X-Kvorum-Order", "any");
         assertThat(streamed.text()).startsWith("{\"item\":1,\"status\":200,");
         assertThat(streamed.header("X-Accel-Buffering")).isEqualTo("no");
         assertThat(inHttp10("POST", "close", "X-Kvorum-Order: any\r\nContent-Type: " + LINES, ITEM))
@@ -133,7 +133,7 @@ class ProxiedStreamsTest {
         String array = inHttp10("POST", "keep-alive", "Content-Type: application/json", "[" + reads + "]");
         assertThat(new JsonArray(array.substring(array.indexOf("\r\n\r\n"))).size())
                 .isEqualTo(9);
-        await().until(() -> api.admission.bodies().taken() == 0);
+        await().until(() -> api.admission.bodies().reservedBytes() == 0);
     }
 
     @ParameterizedTest
@@ -162,13 +162,13 @@ class ProxiedStreamsTest {
     void the_reader_behind_nginx_can_tell_a_cut_list_from_a_whole_one(boolean deployed) throws IOException {
         String node = "127.0.0.1:" + api.port();
         try (Nginx nginx = deployed
-                ? Nginx.deployed(directory, node, node, node)
-                : Nginx.with(directory, "proxy_pass http://" + node + ";")) {
+                ? Nginx.withShippedConfig(directory, node, node, node)
+                : Nginx.withDirectives(directory, "proxy_pass http://" + node + ";")) {
             for (boolean cut : List.of(false, true)) {
                 coordinate(true, cut);
-                RawHttp.Answer answer = RawHttp.send(nginx.port(), "GET", "/kv", null, "Accept", LINES);
+                RawHttp.Response answer = RawHttp.send(nginx.port(), "GET", "/kv", null, "Accept", LINES);
                 assertThat(answer.status()).isEqualTo(200);
-                assertThat(answer.whole()).isEqualTo(!cut);
+                assertThat(answer.isComplete()).isEqualTo(!cut);
             }
         }
     }
@@ -180,8 +180,8 @@ class ProxiedStreamsTest {
         String node = "127.0.0.1:" + api.port();
         String large = "{\"key\":\"k\",\"value\":\"" + "v".repeat(100_000) + "\"}\n";
         byte[] body = ((ITEM + "\n").repeat(500) + large.repeat(80)).getBytes(UTF_8);
-        try (Nginx nginx = Nginx.deployed(directory, node, node, node)) {
-            RawHttp.Answer answer = RawHttp.send(nginx.port(), "POST", "/kv", body, "Content-Type", LINES);
+        try (Nginx nginx = Nginx.withShippedConfig(directory, node, node, node)) {
+            RawHttp.Response answer = RawHttp.send(nginx.port(), "POST", "/kv", body, "Content-Type", LINES);
             assertThat(answer.text().lines()).hasSize(580).allMatch(line -> line.startsWith("{\"status\":200"));
         }
     }

@@ -44,19 +44,19 @@ class RequestParsersTest {
     @Test
     void query_parameters_are_read_strictly() {
         QueryParameters query = QueryParameters.parse("w=quorum&timeoutMs=250&returnBody=true", NAMES);
-        assertThat(query.said(RequestFields.W)).isEqualTo("quorum");
-        assertThat(query.said(RequestFields.TIMEOUT)).isEqualTo(250L);
-        assertThat(query.said(RequestFields.RETURN_BODY)).isEqualTo(true);
-        assertThat(QueryParameters.parse(null, NAMES).said(RequestFields.TIMEOUT))
+        assertThat(query.rawValue(RequestFields.W)).isEqualTo("quorum");
+        assertThat(query.rawValue(RequestFields.TIMEOUT)).isEqualTo(250L);
+        assertThat(query.rawValue(RequestFields.RETURN_BODY)).isEqualTo(true);
+        assertThat(QueryParameters.parse(null, NAMES).rawValue(RequestFields.TIMEOUT))
                 .isNull();
         assertThat(QueryParameters.parse("", NAMES).isEmpty()).isTrue();
-        assertThat(QueryParameters.parse("%77=%32", NAMES).said(RequestFields.W))
+        assertThat(QueryParameters.parse("%77=%32", NAMES).rawValue(RequestFields.W))
                 .isEqualTo("2");
     }
 
     @Test
     void a_plus_in_a_query_is_a_space() {
-        assertThat(QueryParameters.parse("after=a+b%2Bc", List.of("after")).said(RequestFields.AFTER))
+        assertThat(QueryParameters.parse("after=a+b%2Bc", List.of("after")).rawValue(RequestFields.AFTER))
                 .isEqualTo("a b+c");
     }
 
@@ -82,13 +82,13 @@ class RequestParsersTest {
     void a_number_has_digits_only(String text) {
         String encoded = text.replace(" ", "%20").replace("٣", "%D9%A3");
         QueryParameters query = QueryParameters.parse("timeoutMs=" + encoded, NAMES);
-        assertThatThrownBy(() -> query.said(RequestFields.TIMEOUT)).hasMessageContaining("must be a whole number");
+        assertThatThrownBy(() -> query.rawValue(RequestFields.TIMEOUT)).hasMessageContaining("must be a whole number");
     }
 
     @ParameterizedTest
     @CsvSource({"true, true", "True, true", "TRUE, true", "false, false", "False, false"})
     void a_flag_may_be_in_any_case(String text, boolean expected) {
-        assertThat(QueryParameters.parse("returnBody=" + text, NAMES).said(RequestFields.RETURN_BODY))
+        assertThat(QueryParameters.parse("returnBody=" + text, NAMES).rawValue(RequestFields.RETURN_BODY))
                 .isEqualTo(expected);
         assertThat(QueryParameters.hasFlag("w=1&watch=" + text, RequestFields.WATCH))
                 .isEqualTo(expected);
@@ -98,14 +98,15 @@ class RequestParsersTest {
     @ValueSource(strings = {"", "1", "yes", "None"})
     void a_flag_is_true_or_false(String text) {
         QueryParameters query = QueryParameters.parse("returnBody=" + text, NAMES);
-        assertThatThrownBy(() -> query.said(RequestFields.RETURN_BODY)).hasMessageContaining("must be true or false");
+        assertThatThrownBy(() -> query.rawValue(RequestFields.RETURN_BODY))
+                .hasMessageContaining("must be true or false");
     }
 
     @Test
     void a_flag_is_set_by_its_name_alone_and_nothing_else_is() {
         QueryParameters query = QueryParameters.parse("returnBody&timeoutMs", NAMES);
-        assertThat(query.said(RequestFields.RETURN_BODY)).isEqualTo(true);
-        assertThatThrownBy(() -> query.said(RequestFields.TIMEOUT)).hasMessageContaining("must be a whole number");
+        assertThat(query.rawValue(RequestFields.RETURN_BODY)).isEqualTo(true);
+        assertThatThrownBy(() -> query.rawValue(RequestFields.TIMEOUT)).hasMessageContaining("must be a whole number");
         assertThatThrownBy(() -> QueryParameters.parse("returnBody&returnBody=true", NAMES))
                 .hasMessageContaining("more than once");
     }
@@ -262,8 +263,8 @@ class RequestParsersTest {
 
     @Test
     void durations_are_logged_with_three_decimals() {
-        assertThat(AccessLog.millis(0)).isEqualTo("0.000");
-        assertThat(AccessLog.millis(1_005_999)).isEqualTo("1.005");
-        assertThat(AccessLog.millis(12_345_678_901L)).isEqualTo("12345.678");
+        assertThat(AccessLog.formatMillis(0)).isEqualTo("0.000");
+        assertThat(AccessLog.formatMillis(1_005_999)).isEqualTo("1.005");
+        assertThat(AccessLog.formatMillis(12_345_678_901L)).isEqualTo("12345.678");
     }
 }

@@ -35,7 +35,7 @@ class DocumentTest {
     void any_document_keeps_its_bytes_wherever_it_stands() {
         Seeds.forEach(5_000, (random, i) -> {
             String json = RandomJson.document(random);
-            String around = RandomJson.space(random);
+            String around = RandomJson.whitespace(random);
 
             assertThat(document(alone(around + json + around))).isEqualTo(json);
             String member = "\"any\"" + around + ":" + around + json + around;

@@ -14,7 +14,7 @@ final class AddMutants {
                             "A retry writes a sum that was made from a value which has been replaced.")
                     .in(PROPOSAL, "return isBase(value);", "return true;")
                     .caughtByTest(
-                            SCHEDULES + "overtaken_add_begins_anew_from_the_other_sum",
+                            SCHEDULES + "preempted_add_is_retried_on_the_new_sum",
                             "another node must write between the two steps"),
             Mutant.of("standing-add-begins-anew", "An add begins anew although another round has completed its write.")
                     .in(
@@ -22,7 +22,7 @@ final class AddMutants {
                             "if (standsIn(found)) {",
                             "if (standsIn(found) && adds != null) { dot = Dot.NONE; return found.afterRound(ballot, last); } else if (standsIn(found)) {")
                     .caughtByTest(
-                            SCHEDULES + "half_written_add_that_a_read_completed_is_acknowledged_and_counts_once",
+                            SCHEDULES + "partly_accepted_add_that_a_read_completed_is_acknowledged_and_applied_once",
                             "a read must complete a half-written add"),
             Mutant.of("refused-add-is-summed", "An add whose client heard \"not applied\" stays in the shared sum.")
                     .in(BATCH, "if (add.isOpen()) {", "if (add != null) {")
@@ -37,7 +37,7 @@ final class AddMutants {
             Mutant.of("bound-ignores-shared-adds", "Adds that share a round are each judged against the stored number.")
                     .in(BATCH, "last.isOver(nowMillis) ? null : last;", "last.isOver(nowMillis) ? null : valueOrNull;")
                     .caughtByTest(
-                            SCHEDULES + "adds_that_wait_share_one_round_and_each_has_its_own_verdict",
+                            SCHEDULES + "queued_adds_share_one_round_and_each_gets_its_own_result",
                             "several adds must wait for one key"));
 
     private AddMutants() {}

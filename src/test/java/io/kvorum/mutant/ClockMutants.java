@@ -30,7 +30,7 @@ final class ClockMutants {
             Mutant.of("jumped-member-disputes", "Of two members, the one whose clock did not jump doubts itself too.")
                     .in(COMPARISON, "(jumps || before.jumpedAway())", "false")
                     .caughtByTest(
-                            SCHEDULES + "#node_that_jumps_is_known_to_be_the_wrong_one_of_two",
+                            SCHEDULES + "#of_two_nodes_the_one_whose_clock_jumped_is_identified_as_wrong",
                             "the third member must be down since the others started"),
             Mutant.of("serves-before-comparing", "A node serves requests before it has compared its clock.")
                     .in(WATCH, "compared == null && !isComparisonDue()", "true")
@@ -39,7 +39,7 @@ final class ClockMutants {
                     .in(REQUESTS, "sibling.isTombstone() || ", "")
                     .caughtByTest(SCHEDULES, NO_MAJORITY),
             Mutant.of("disputed-clock-computes-end", "A node that cannot tell the time takes a write with a `ttl`.")
-                    .in(REQUESTS, "ends || request.dependsOnValue()", "request.dependsOnValue()")
+                    .in(REQUESTS, "expires || request.dependsOnValue()", "request.dependsOnValue()")
                     .caughtByTest(SCHEDULES, NO_MAJORITY),
             Mutant.of("disputed-clock-runs-round", "A node that cannot tell the time runs rounds.")
                     .in("replication/paxos/AcceptorCalls.java", "context.members().clocks().requireTimeForRound();", "")

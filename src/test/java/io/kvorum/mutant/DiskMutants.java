@@ -15,7 +15,7 @@ final class DiskMutants {
             Mutant.of("table-written-before-the-log", "The table takes a record that the log does not have yet.")
                     .in(CAPACITY, "table().requireRoom();", "table().requireRoom(); store.put(record);")
                     .caughtByTest(
-                            TEST + "the_table_shows_a_write_only_when_the_log_has_it",
+                            TEST + "a_write_is_visible_only_after_it_is_durable_in_the_log",
                             "a write whose outcome is unknown may be seen"),
             Mutant.of(
                             "table-not-flushed-by-a-checkpoint",
@@ -63,7 +63,7 @@ final class DiskMutants {
             Mutant.of("table-behind-takes-writes", "Writes are appended although compaction is behind.")
                     .in("storage/space/TableGuard.java", "if (store.table().isBehind())", "if (false)")
                     .caughtByTest(
-                            TEST + "a_table_that_is_behind_refuses_a_write_before_the_log_has_it",
+                            TEST + "a_compaction_backlog_refuses_a_write_before_it_is_logged",
                             "a simulated table never stalls"),
             Mutant.of(
                             "table-index-shares-a-block",
@@ -94,7 +94,7 @@ final class DiskMutants {
                             "row != null ? row.value() : table.get(key)",
                             "table.get(key)")
                     .caughtByTest(
-                            TEST + "a_full_table_shows_what_was_acknowledged_refuses_more_and_recovers_by_itself",
+                            TEST + "a_full_table_serves_acknowledged_writes_and_refuses_new_ones_until_space_is_freed",
                             "other replicas mostly have them"),
             Mutant.of(
                             "table-damage-is-not-found",

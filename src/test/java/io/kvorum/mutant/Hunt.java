@@ -84,8 +84,8 @@ final class Hunt implements AutoCloseable {
                 .computeIfAbsent(
                         check,
                         asked -> asked instanceof Check.Seeds seeds
-                                        ? real.simulate(seeds.first(), seeds.tuned())
-                                        : real.test(((Check.TestClass) asked).name()))
+                                ? real.simulate(seeds.first(), seeds.tuned())
+                                : real.test(((Check.TestClass) asked).name()))
                 .orElse(null);
     }
 

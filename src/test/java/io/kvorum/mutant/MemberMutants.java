@@ -44,7 +44,7 @@ final class MemberMutants {
                             "replication.members.LevelMonitorTest",
                             "the member must come within two writes to the disk"),
             Mutant.of("older-member-counts", "The answers of a member count that speaks less than the cluster uses.")
-                    .in("peer/PeerHttp.java", "!own.isTooLittle(told)", "true")
+                    .in("peer/PeerHttp.java", "!own.isTooLittle(peerLevels)", "true")
                     .caughtByTest(FOUNDING, START_TOGETHER),
             Mutant.of("older-change-of-members-wins", "Of two entries for one node a merge keeps the older.")
                     .in(

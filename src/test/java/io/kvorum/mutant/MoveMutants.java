@@ -30,13 +30,14 @@ final class MoveMutants {
     private static final String DEAD_SUCCESSOR =
             ABSENT + "write_that_a_leaver_acknowledged_is_on_w_replicas_although_its_successor_is_dead";
     private static final String DEAD_ZONE = ABSENT + "dead_zone_is_replaced_as_in_the_runbook_and_no_call_fails";
-    private static final String ONE_TO_THREE = CALM + "one_node_becomes_three_once_all_three_are_there";
+    private static final String ONE_TO_THREE =
+            CALM + "single_node_grows_to_three_members_only_when_all_three_have_started";
     private static final String ONLY_PRESENT =
-            REQUESTS + "read_and_list_during_the_copy_see_what_only_present_replicas_hold";
-    private static final String EVERY_SOURCE = RECORDS + "newcomer_copies_from_every_present_replica";
+            REQUESTS + "read_and_list_during_the_copy_see_what_only_current_replicas_hold";
+    private static final String EVERY_SOURCE = RECORDS + "newcomer_copies_from_every_current_replica";
     private static final String RANGE_BY_RANGE =
-            ZONES + "node_on_a_new_disk_answers_range_by_range_as_all_other_holders_have_given";
-    private static final String ZONE_LOST = ZONES + "founders_that_name_zones_stand_the_loss_of_one";
+            ZONES + "node_on_a_new_disk_serves_each_range_once_all_its_other_replicas_have_transferred_it";
+    private static final String ZONE_LOST = ZONES + "cluster_founded_with_zones_survives_the_loss_of_one";
     private static final String WRITE_QUORUM = "new WriteCoordination(request, quorum, asOf.spec()";
     private static final String READ_QUORUM = "request, order, quorum,";
     private static final String LIST_QUORUM = "return layout.isCoveredBy(holding, required);";
@@ -62,7 +63,7 @@ final class MoveMutants {
                             RECORDS + "read_at_a_joining_node_repairs_an_old_value",
                             "a replica must lack an old value"),
             Mutant.of("overtaken-list-fails", "A list fails when a round overtakes its blocking repair.")
-                    .in(READ_PATH, "read.isOvertakenByRound()", "heedsPromises && read.isOvertakenByRound()")
+                    .in(READ_PATH, "read.isOvertakenByRound()", "usesPaxosIfReserved && read.isOvertakenByRound()")
                     .caughtByTest(
                             REQUESTS + "list_survives_a_first_round_that_overtakes_its_blocking_repair",
                             "it must be the key's first round"),
@@ -103,17 +104,17 @@ final class MoveMutants {
                             WRITE_QUORUM,
                             "new WriteCoordination(request, quorum.isJoint() ? quorum.next() : quorum, asOf.spec()")
                     .caughtByTest(
-                            REQUESTS + "write_needs_its_quorum_of_the_present_replicas",
+                            REQUESTS + "write_needs_its_quorum_of_the_current_replicas",
                             "the write must miss the replicas that leave"),
             Mutant.of("read-counts-present-replicas-only", "During a move a read needs no quorum of the next replicas.")
                     .in(READ_PATH, READ_QUORUM, readingFrom("new Quorum(quorum.replicas(), quorum.required())"))
-                    .caughtByTest(REQUESTS + "node_that_has_not_heard_of_the_switch_reads_nothing_old", UNHEARD),
+                    .caughtByTest(REQUESTS + "node_that_missed_the_switch_serves_no_stale_read", UNHEARD),
             Mutant.of("read-counts-next-replicas-only", "During a move a read needs no quorum of the present replicas.")
                     .in(READ_PATH, READ_QUORUM, readingFrom("(quorum.isJoint() ? quorum.next() : quorum)"))
                     .caughtByTest(ONLY_PRESENT, "the read must come before the copy"),
             Mutant.of("list-counts-present-replicas-only", "During a move a list needs no quorum of the next replicas.")
                     .in(LAYOUT, "(next == null || next.isCoveredBy(holding, required))", "true")
-                    .caughtByTest(REQUESTS + "node_that_has_not_heard_of_the_switch_lists_nothing_old", UNHEARD),
+                    .caughtByTest(REQUESTS + "node_that_missed_the_switch_serves_no_stale_list", UNHEARD),
             Mutant.of("list-counts-next-replicas-only", "During a move a list needs no quorum of the present replicas.")
                     .in(
                             LAYOUT,
@@ -124,23 +125,23 @@ final class MoveMutants {
                             "look-counts-present-replicas-only",
                             "During a move a look needs no majority of the next replicas.")
                     .in(ROUND, STEP_QUORUM, presentOnlyIf("message instanceof PaxosMessage.Read"))
-                    .caughtByTest(REQUESTS + "look_needs_a_majority_of_the_next_replicas", ONE_STEP),
+                    .caughtByTest(REQUESTS + "linearizable_read_needs_a_majority_of_the_next_replicas", ONE_STEP),
             Mutant.of(
                             "reservation-counts-present-replicas-only",
                             "During a move a round needs no promises of the next replicas.")
                     .in(ROUND, STEP_QUORUM, presentOnlyIf("message instanceof Prepare"))
-                    .caughtByTest(REQUESTS + "reservation_needs_a_majority_of_the_next_replicas", ONE_STEP),
+                    .caughtByTest(REQUESTS + "prepare_needs_a_majority_of_the_next_replicas", ONE_STEP),
             Mutant.of(
                             "round-writes-present-replicas-only",
                             "During a move a round's write needs no majority of the next replicas.")
                     .in(ROUND, STEP_QUORUM, presentOnlyIf("message instanceof Accept"))
-                    .caughtByTest(REQUESTS + "write_of_a_round_needs_a_majority_of_the_next_replicas", ONE_STEP));
+                    .caughtByTest(REQUESTS + "accept_needs_a_majority_of_the_next_replicas", ONE_STEP));
 
     private static final List<Mutant> NEWS = List.of(
             Mutant.of(
                             "answer-tells-an-old-member-list",
                             "A replica's answer to a write tells the member list of when the call arrived.")
-                    .in("http/internal/InternalRoutes.java", "gate.tellTopology(exchange);", "")
+                    .in("http/internal/InternalRoutes.java", "gate.addTopologyHeaders(exchange);", "")
                     .caughtByTest(
                             REQUESTS + "write_that_a_replica_stores_just_after_the_move_needs_the_next_replicas",
                             "a replica must learn of the move while a write waits for its disk"),
@@ -151,12 +152,12 @@ final class MoveMutants {
                             READ_PATH,
                             "return layout.get().hasMoved(request.key(), asOf)",
                             "return layout.get().version() == asOf.version() && layout.get().hasMoved(request.key(), asOf)")
-                    .caughtByTest(REQUESTS + "read_of_a_coordinator_that_slept_through_a_move_begins_again", SLEPT),
+                    .caughtByTest(REQUESTS + "coordinator_that_was_paused_through_a_move_retries_its_read", SLEPT),
             Mutant.of(
                             "list-ignores-another-layout",
                             "A list that hears of another layout answers by the one with which it began.")
                     .in("replication/ListCoordination.java", "cluster.layout().get().ring() == asOf.ring()", "true")
-                    .caughtByTest(REQUESTS + "list_of_a_coordinator_that_slept_through_a_move_begins_again", SLEPT),
+                    .caughtByTest(REQUESTS + "coordinator_that_was_paused_through_a_move_retries_its_list", SLEPT),
             Mutant.of(
                             "only-replicas-are-compared",
                             "A request takes a layout for its own when the key has the same replicas there.")
@@ -172,17 +173,17 @@ final class MoveMutants {
             Mutant.of("replicas-that-stay-copy-nothing", "A replica that stays copies nothing although N or W change.")
                     .in(COPY, "present.n() == next.n() && present.w() == next.w()", "true")
                     .caughtByTest(
-                            CALM + "five_members_change_their_number_of_copies", "nobody may read the key meanwhile"),
+                            CALM + "five_members_change_their_replication_factor", "nobody may read the key meanwhile"),
             Mutant.of(
                             "source-is-not-told-of-the-move",
                             "The keys of a source count although it has not heard of the move.")
                     .in(
                             "http/internal/TransferRoutes.java",
-                            "gate.caughtUp(exchange, deadline)",
-                            "gate.heard(exchange, deadline)")
-                    .in("peer/Peers.java", "response -> tellsOf(asOf, response)", "response -> true")
+                            "gate.syncWithCaller(exchange, deadline)",
+                            "gate.observeCaller(exchange, deadline)")
+                    .in("peer/Peers.java", "response -> reportsTopology(asOf, response)", "response -> true")
                     .caughtByTest(
-                            RECORDS + "source_gives_no_keys_before_it_knows_of_the_move",
+                            RECORDS + "source_transfers_no_keys_before_it_knows_of_the_move",
                             "a quorum of sources must miss the beginning"),
             Mutant.of("switch-before-the-last-copy", "The switch does not wait for the last node that copies.")
                     .in(PLANNER, "if (!copying.isEmpty()) {", "if (copying.size() > 1) {")
@@ -201,7 +202,7 @@ final class MoveMutants {
                     .in(TRANSFER, "readGate.gained();", "")
                     .caughtByTest(
                             WATCHES
-                                    + "follower_that_was_away_during_a_move_does_not_miss_a_key_that_the_former_replica_has_forgotten",
+                                    + "follower_that_was_disconnected_during_a_move_resyncs_if_the_former_replica_removed_an_expired_key",
                             "a key must be forgotten before the move, while its follower is away"));
 
     private static final List<Mutant> CALL_OFFS = List.of(
@@ -213,12 +214,14 @@ final class MoveMutants {
                             "a member must die between wish and move"),
             Mutant.of("lost-disk-calls-no-move-off", "A move goes on although a newcomer has lost its data.")
                     .in(PLANNER, "|| reports.hasNewMark()", "")
-                    .in(PLANNER, "said.copy() == Readiness.Copy.LOST", "false")
-                    .caughtByTest(MEMBERS + "next_replica_loses_its_disk", "the disk must be lost during the move"),
+                    .in(PLANNER, "reported.copy() == Readiness.Copy.LOST", "false")
+                    .caughtByTest(
+                            MEMBERS + "nothing_is_lost_when_a_replica_of_the_next_layout_loses_its_disk",
+                            "the disk must be lost during the move"),
             Mutant.of("outage-calls-no-move-off", "A move goes on although its next layout has no quorum.")
                     .in(MOVES, "&& outages.failsRequests()", "&& false")
                     .caughtByTest(
-                            FAULTS + "move_whose_next_layout_lacks_a_quorum_is_called_off_and_begins_again",
+                            FAULTS + "move_whose_next_layout_lacks_a_quorum_is_aborted_and_begins_again",
                             "two newcomers must die"));
 
     private static final List<Mutant> WAITS = List.of(
@@ -231,7 +234,7 @@ final class MoveMutants {
             Mutant.of("move-waits-for-ever", "A move is not called off although its newcomer never returns.")
                     .in(PLANNER, "isDownFor(id, untilCalledOff(id))", "false")
                     .caughtByTest(
-                            REBOOTS + "move_is_called_off_after_an_hour_without_its_newcomer_and_says_so",
+                            REBOOTS + "move_warns_and_is_aborted_after_an_hour_without_its_newcomer",
                             "a newcomer must be dead for an hour"),
             Mutant.of("any-outage-calls-a-move-off", "A move is called off although that restores no quorum.")
                     .in(
@@ -301,7 +304,7 @@ final class MoveMutants {
                             "Ended values are forgotten during a move, without a question to the newcomers.")
                     .in("replication/purge/ExpiredRecordPurge.java", " || layout.get().isMoving()", "")
                     .caughtByTest(
-                            RECORDS + "ended_value_is_forgotten_only_after_the_move", "the move must outlast a value"),
+                            RECORDS + "expired_value_is_removed_only_after_the_move", "the move must outlast a value"),
             Mutant.of(
                             "joining-node-keeps-old-records",
                             "A joining node keeps the copies of a move that was called off.")
@@ -310,7 +313,7 @@ final class MoveMutants {
                             "? remove(page.records()).map(page)",
                             "? Future.succeededFuture(page)")
                     .caughtByTest(
-                            RECORDS + "newcomer_of_a_move_that_was_called_off_brings_no_purged_key_back",
+                            RECORDS + "newcomer_of_an_aborted_move_resurrects_no_purged_key",
                             "a purge must come between two moves"),
             Mutant.of(
                             "reset-removes-from-a-member",
@@ -323,12 +326,12 @@ final class MoveMutants {
             Mutant.of("reset-is-not-durable", "A crash brings back the records that a joining node has dropped.")
                     .in("replication/moves/JoinerReset.java", "storage.persistRemovals()", "Future.succeededFuture()")
                     .caughtByTest(
-                            "sim.moves.JoinerResetSchedulesTest#reset_continues_after_a_restart_and_no_power_loss_brings_its_records_back",
+                            "sim.moves.JoinerResetSchedulesTest#reset_continues_after_a_restart_and_a_power_loss_resurrects_no_records",
                             "the power must fail just after the next move has begun"),
             Mutant.of(
                             "newcomer-is-a-member-at-once",
                             "An empty node becomes a member without a move, although all members answer.")
-                    .in("cluster/Applicant.java", "if (canMove && ", "if (grows && canMove && ")
+                    .in("cluster/Applicant.java", "if (canMove && ", "if (raisesN && canMove && ")
                     .caughtByTest(CALM + "three_members_become_six_at_once", "several nodes must join at once"),
             Mutant.of(
                             "lone-node-keeps-one-copy",
@@ -344,14 +347,14 @@ final class MoveMutants {
             Mutant.of("any-move-takes-named-zones", "Each move gives the members the zones that they name just then.")
                     .in(PLANNER, "asked == null ? newcomers : ids", "ids")
                     .caughtByTest(
-                            ZONES + "member_that_restarts_with_another_zone_keeps_its_own_through_other_moves",
+                            ZONES + "member_that_restarts_with_another_zone_keeps_the_old_one_through_unrelated_moves",
                             "a member must restart with another zone"),
             Mutant.of(
                             "filled-cluster-turns-zones-on",
                             "A cluster moves to zones by itself as soon as its members name some.")
                     .in(PLANNER, "topology.attributesOf(id).containsKey(MemberEntry.FOUNDER)", "true")
                     .caughtByTest(
-                            ZONES + "filled_cluster_that_names_zones_moves_nothing_until_it_is_told_to",
+                            ZONES + "existing_cluster_that_is_given_zones_moves_nothing_until_they_are_enabled",
                             "the zones must be named after the founding"),
             Mutant.of("read-gate-opens-all-or-nothing", "A receiving node answers no key until it has all.")
                     .in(TRANSFER, "readGate.open(received);", "")
@@ -372,7 +375,7 @@ final class MoveMutants {
                     .in(TRANSFER, "&& !hasAllSinceMoveBegan(base)", "&& false")
                     .caughtByTest(
                             REQUESTS
-                                    + "node_that_lost_a_write_from_after_the_switch_does_not_answer_by_the_former_replicas",
+                                    + "node_that_lost_a_write_from_after_the_switch_does_not_rely_on_the_former_replicas",
                             "its sources must have missed the switch"),
             Mutant.of(
                             "list-counts-nodes-not-keys",
@@ -397,7 +400,7 @@ final class MoveMutants {
                             "A copy does not follow when a member becomes absent during the move.")
                     .in(COPY, "topology.layout().absent().equals(absent)", "absent != null")
                     .caughtByTest(
-                            ABSENT + "move_keeps_its_copy_and_goes_on_when_a_member_dies",
+                            ABSENT + "move_keeps_its_copied_data_and_continues_when_a_member_dies",
                             "a member must be dead for a quarter of an hour"),
             Mutant.of(
                             "absent-member-has-only-copy",
@@ -458,7 +461,7 @@ final class MoveMutants {
                             "A source that is receiving never counts, although it has lost nothing.")
                     .in("replication/transfer/PossibleHolders.java", " && state != TransferPage.State.GAINING", "")
                     .caughtByTest(
-                            ABSENT + "two_immediate_joins_beside_a_dead_member_do_not_wait_for_each_other",
+                            ABSENT + "two_immediate_joins_with_one_member_dead_do_not_wait_for_each_other",
                             "two nodes must join immediately beside a dead one"));
 
     static final List<Mutant> ALL = Stream.of(

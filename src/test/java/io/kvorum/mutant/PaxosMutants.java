@@ -19,19 +19,19 @@ final class PaxosMutants {
             Mutant.of("copy-ignores-promise", "A replica takes a copy that is older than its promise.")
                     .in(ACCEPTOR, "keepsPromise(held, copy.last())", "true")
                     .caughtByTest(
-                            SCHEDULES + "#copy_that_is_not_later_than_the_promise_gets_no_second_holder",
+                            SCHEDULES + "#plain_write_that_is_not_later_than_the_promise_is_not_replicated",
                             "the copy must arrive between the two steps of a round"),
             Mutant.of(
                             "copy-ties-with-promise",
                             "A replica takes a plain write that has exactly the timestamp of its promise.")
                     .in(ACCEPTOR, " && offered.isOfRound()", "")
                     .caughtByTest(
-                            SCHEDULES + "#copy_that_is_not_later_than_the_promise_gets_no_second_holder",
+                            SCHEDULES + "#plain_write_that_is_not_later_than_the_promise_is_not_replicated",
                             "two nodes must mint the same timestamp"),
             Mutant.of("reserved-key-acks-plain-write", "A replica with a promise acknowledges a plain write.")
                     .in(ACCEPTOR, "copy.isReserved() && !copy", "!copy.isReserved() || !copy")
                     .caughtByTest(
-                            SCHEDULES + "#plain_write_between_the_two_steps_is_not_replaced_unseen",
+                            SCHEDULES + "#plain_write_between_prepare_and_accept_is_not_silently_overwritten",
                             "the write must arrive between the two steps of a key's first round"),
             Mutant.of("answer-from-minority", "A round that changes nothing answers without writing what it found.")
                     .in(
@@ -39,31 +39,32 @@ final class PaxosMutants {
                             "Accept accept = new",
                             "if (!change.standsIn(proposed)) { acceptors.complete(new Learned(new ReadAnswer(key, proposed, null), true)); return; } Accept accept = new")
                     .caughtByTest(
-                            SCHEDULES + "#copy_that_is_not_later_than_the_promise_gets_no_second_holder",
+                            SCHEDULES + "#plain_write_that_is_not_later_than_the_promise_is_not_replicated",
                             "a write must stay on one replica"),
             Mutant.of(
                             "same-etag-is-settled",
                             "Replicas count as agreed when they hold one dot with different timestamps.")
                     .in(TALLY, "one.timestamp().equals(other.timestamp())", "true")
                     .caughtByTest(
-                            SCHEDULES + "#one_dot_with_two_timestamps_is_not_told_before_a_round_has_written_it",
+                            SCHEDULES
+                                    + "#value_accepted_under_two_ballots_is_not_returned_before_a_round_has_written_it",
                             "three rounds in a row must each reach one replica"),
             Mutant.of("open-promise-is-settled", "Replicas count as agreed although one has promised a later round.")
                     .in(TALLY, " && !open", "")
                     .caughtByTest(
                             SCHEDULES
-                                    + "#record_that_is_handed_over_under_a_later_promise_is_kept_but_not_told_without_a_round",
+                                    + "#record_transferred_under_a_later_promise_is_kept_but_not_returned_without_a_round",
                             "a record must be handed over between the two steps of a round"),
             Mutant.of("retry-writes-again", "A write is tried again although its dot may have stood and been replaced.")
                     .in(PROPOSAL, "found.context().covers(dot)", "false")
                     .caughtByTest(
-                            SCHEDULES + "#half_taken_write_that_stood_and_was_deleted_is_not_done_again",
+                            SCHEDULES + "#partly_accepted_write_that_was_chosen_and_deleted_is_not_applied_again",
                             "others must read and delete the value before the retry"),
             Mutant.of("covered-is-success", "A write counts as done when the key's context covers its dot.")
                     .in(PROPOSAL, "state.last().dot().equals(dot)", "mayBeWritten() && state.context().covers(dot)")
                     .caughtByTest(
                             SCHEDULES
-                                    + "#half_taken_write_that_never_stood_is_not_acknowledged_although_its_dot_is_covered",
+                                    + "#partly_accepted_write_that_was_never_chosen_is_not_acknowledged_although_its_dot_is_covered",
                             "a write on one replica must be overwritten before its retry"),
             Mutant.of("promise-before-fsync", "A replica answers a promise before it is on disk.")
                     .in(
@@ -71,7 +72,7 @@ final class PaxosMutants {
                             "append(record, held).sequence()",
                             "append(record, held).sequence() * (message instanceof Prepare ? 0 : 1)")
                     .caughtByTest(
-                            SCHEDULES + "#crash_takes_back_no_promise_that_was_answered",
+                            SCHEDULES + "#acknowledged_promise_survives_a_crash",
                             "a replica must lose power and be back while two rounds are open"),
             Mutant.of("purge-ignores-promise", "An old tombstone is removed with a young promise beside it.")
                     .in(RETENTION, ".latest().millis()", ageOf("record", "!="))
@@ -96,7 +97,7 @@ final class PaxosMutants {
                             "new ReadAnswer(key, state, quorum)",
                             "new ReadAnswer(key, state.shownAt(votes.nowMillis()), quorum)")
                     .caughtByTest(
-                            SCHEDULES + "#value_that_has_ended_by_one_clock_does_not_come_back_by_slower_ones",
+                            SCHEDULES + "#value_that_has_expired_by_one_clock_is_not_resurrected_by_slower_clocks",
                             "the next read must ask only slower clocks"),
             Mutant.of(
                             "promise-keeps-hand-over-out",
@@ -104,14 +105,14 @@ final class PaxosMutants {
                     .in("storage/engine/Appender.java", "received || !limits", "!limits")
                     .caughtByTest(
                             SCHEDULES
-                                    + "#record_that_is_handed_over_under_a_later_promise_is_kept_but_not_told_without_a_round",
+                                    + "#record_transferred_under_a_later_promise_is_kept_but_not_returned_without_a_round",
                             "the promise must come before the record"),
             Mutant.of(
                             "digest-ignores-timestamps",
                             "Replicas that hold one dot with different timestamps have the same digests.")
                     .in("storage/table/Packer.java", "? timestamps : 0", "? 0 : 0")
                     .caughtByTest(
-                            SCHEDULES + "#replicas_that_differ_in_a_timestamp_alone_come_together_without_reads",
+                            SCHEDULES + "#replicas_that_differ_only_in_a_timestamp_converge_without_reads",
                             "nobody must read the key"),
             Mutant.of("combined-step-ignores-base", "A replica accepts a combined step whatever it holds.")
                     .in(ACCEPTOR, "Base.of(state(), wallMillis).equals(Optional.of(combined.base()))", "true")
@@ -124,12 +125,12 @@ final class PaxosMutants {
                             "message instanceof Accept accept",
                             "message instanceof PaxosMessage.Proposal accept")
                     .caughtByTest(
-                            COMBINED + "#combined_step_that_fails_leaves_no_hint",
+                            COMBINED + "#failed_combined_round_leaves_no_hint",
                             "the home must miss a write, and then reach nobody"),
             Mutant.of("idle-home-combines-any-write", "An idle home combines a write that its client cannot repeat.")
                     .in("replication/paxos/Combining.java", "change.isRepeatable() && ", "")
                     .caughtByTest(
-                            "sim.paxos.LoneCallerSchedulesTest#write_that_may_not_be_repeatable_is_refused_definitely",
+                            "sim.paxos.LoneCallerSchedulesTest#write_that_may_not_be_retryable_fails_definitely",
                             "an unknown outcome breaks no guarantee"),
             Mutant.of("read-shares-earlier-round", "A read takes the result of a round that began before it.")
                     .in(
@@ -145,7 +146,7 @@ final class PaxosMutants {
             Mutant.of("dot-awaited-past-deadline", "A conditional write waits for its dot beyond its deadline.")
                     .in(
                             "node/coordinator/OwnStorage.java",
-                            "MintDot(key), remaining(deadlineNanos)",
+                            "MintDot(key), remainingMillis(deadlineNanos)",
                             "MintDot(key), TIMEOUT_MILLIS")
                     .caughtByTest("node.coordinator.OwnStorageTest", "a read of the table must stall"),
             Mutant.of(

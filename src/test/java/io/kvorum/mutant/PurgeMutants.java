@@ -5,7 +5,7 @@ import java.util.List;
 /** How space is freed, and how purged values stay gone. */
 final class PurgeMutants {
     private static final String SCHEDULES = "sim.expiry.PurgeSchedulesTest#";
-    private static final String PURGE_SEEDS = "sim.PurgeSimulationTest#old_files_give_up_only_what_was_deleted";
+    private static final String PURGE_SEEDS = "sim.PurgeSimulationTest#restored_nodes_discard_only_deleted_values";
     private static final String DEAD = "sim.expiry.DeadMemberSchedulesTest#";
     private static final String REPORTS = "cluster.CleanupReportsTest#";
     private static final String HOLDERS = "replication/members/KeyHolders.java";
@@ -40,19 +40,19 @@ final class PurgeMutants {
             Mutant.of("receipts-never-stripped", "An idle key keeps all its receipts.")
                     .in("storage/table/Expired.java", "Receipts.stripped(state)", "state")
                     .caughtByTest(
-                            SCHEDULES + "receipts_are_stripped_once_no_request_can_be_repeated",
+                            SCHEDULES + "receipts_are_stripped_once_no_request_can_be_retried",
                             "mutants are run without conditional writes"),
             Mutant.of("no-early-purge", "A full node keeps its tombstones for the whole retention.")
                     .in("replication/purge/EarlyPurge.java", "!prefixes.isEmpty()", "false")
                     .caughtByTest(
-                            SCHEDULES + "tombstones_leave_a_full_memory_within_three_minutes_by_default",
+                            SCHEDULES + "tombstones_are_purged_within_three_minutes_by_default_when_memory_is_full",
                             "simulated nodes get more memory in the end"),
             Mutant.of(
                             "early-purge-after-late-delete",
                             "A tombstone goes early although it has only just replaced a value.")
                     .in("replication/purge/TombstoneGuard.java", "replacedLate.note(record.key());", "")
                     .caughtByTest(
-                            SCHEDULES + "tombstone_stays_while_a_value_that_it_replaced_late_may_be_under_way",
+                            SCHEDULES + "tombstone_stays_while_a_value_that_it_replaced_late_may_be_in_flight",
                             "a copy must arrive after the purge"),
             Mutant.of("early-purge-despite-hint", "A tombstone goes early although a hint holds its value.")
                     .in("replication/purge/Purges.java", "answers == null || request.remove()", "true")
@@ -96,7 +96,7 @@ final class PurgeMutants {
                     .in("replication/quarantine/PurgeEvidence.java", "unsure.isEmpty()", "true")
                     .caughtByTest(
                             ROLLBACK
-                                    + "node_waits_beside_a_handover_without_its_source_until_its_old_files_are_discarded",
+                                    + "node_waits_during_a_handover_without_its_source_until_its_old_files_are_discarded",
                             "a disk must be rolled back while a newcomer lacks a source"),
             Mutant.of("horizon-not-inherited", "A new or rebuilt node knows nothing of earlier purges.")
                     .in("replication/purge/TombstoneGuard.java", "engine.metadata().purgeFiles().inherit(horizon);", "")
@@ -133,7 +133,7 @@ final class PurgeMutants {
                             "A node that was alone when its files were copied asks nobody about them.")
                     .in("replication/quarantine/Quarantine.java", "learnt.failed() && !isDone()", "false")
                     .caughtByTest(
-                            ROLLBACK + "files_of_a_node_that_was_alone_are_checked_by_the_present_members",
+                            ROLLBACK + "files_from_a_single_node_cluster_are_checked_against_the_current_members",
                             "the cluster must have grown from one node"),
             Mutant.of("old-values-destroyed", "Values from old files are dropped without being saved.")
                     .in("replication/quarantine/Quarantine.java", "if (!purged.isEmpty())", "if (false)")
@@ -153,7 +153,7 @@ final class PurgeMutants {
             Mutant.of("purge-waits-for-all-members", "A dead member holds back the keys of all others.")
                     .in(HOLDERS, "members.containsAll(holders) ? holders", "members.isEmpty() ? holders")
                     .caughtByTest(
-                            "sim.PurgeSimulationTest#dead_members_hold_back_only_their_own_keys",
+                            "sim.PurgeSimulationTest#dead_members_block_only_the_purge_of_their_own_keys",
                             "a member must stay dead for a whole purge"),
             Mutant.of("former-replica-not-asked", "A purge asks only the present replicas.")
                     .in(HOLDERS, "earlier.nodes()::contains", "node -> false")
@@ -181,7 +181,7 @@ final class PurgeMutants {
             Mutant.of("former-replica-takes-copies", "A node that has cleaned up accepts a late hint.")
                     .in(CHECK, "members.readGate().acceptOnly(ranges);", "")
                     .caughtByTest(
-                            DEAD + "late_copy_finds_no_place_on_a_former_replica",
+                            DEAD + "former_replica_does_not_store_a_late_hint",
                             "the hint must arrive after the cleanup"),
             Mutant.of("report-despite-hint", "A node reports its cleanup while it has hints for keys that it lost.")
                     .in(CHECK, "hints.hasHintFor(this::wants)", "false")
@@ -292,7 +292,7 @@ final class PurgeMutants {
                             VOUCHING + "node_that_stops_right_after_saving_a_later_member_list_still_doubts_its_files",
                             "the node must stop before any member vouches"),
             Mutant.of("hint-outlasts-purge", "A hint of a purged lock reaches a former replica that regains the key.")
-                    .in("replication/repair/HintedHandoff.java", "one.withdraw(hint);", "")
+                    .in("replication/repair/HintedHandoff.java", "target.withdraw(hint);", "")
                     .caughtByTest(
                             DEAD + "hint_of_a_purged_lock_does_not_reach_a_former_replica_that_regains_the_key",
                             "the hint must wait through a join, a purge and a departure"),
@@ -397,14 +397,14 @@ final class PurgeMutants {
                             "Equal digests count although the other replica is on old files too.")
                     .in(SEARCH, "status.state() == State.COMPLETE", "status.state() != State.UNVERIFIED")
                     .caughtByTest(
-                            LARGE_FILES + "equal_digests_of_other_old_files_spare_no_question",
+                            LARGE_FILES + "matching_digests_from_another_outdated_node_do_not_end_the_check",
                             "two disks must go back while the third replica is silent"),
             Mutant.of(
                             "set-aside-tombstone-unmarked",
                             "A value has the same digest as the tombstone that took its place.")
                     .in("replication/quarantine/Quarantine.java", "purged.isEmpty() ? kept : marked(kept)", "kept")
                     .caughtByTest(
-                            LARGE_FILES + "tombstone_of_an_earlier_check_does_not_pass_for_its_value",
+                            LARGE_FILES + "tombstone_of_an_earlier_check_is_not_mistaken_for_its_value",
                             "the same files must be restored twice"));
 
     private PurgeMutants() {}

@@ -10,7 +10,7 @@ final class QuorumMutants {
     private static final String READ_PATH = "replication/ReadPath.java";
     private static final String WRITE_PATH = "replication/WritePath.java";
     private static final String DEADLINE =
-            "        deadline = ports.scheduler().after(ports.millisUntil(request.deadlineNanos()), this::expired);\n";
+            "        deadlineTimer = ports.scheduler().after(ports.millisUntil(request.deadlineNanos()), this::onTimeout);\n";
 
     private static final String LIST = "replication/ListTally.java";
     private static final String LISTS_NOTHING = "nobody lists the keys of the clusters that are simulated here";
@@ -24,13 +24,13 @@ final class QuorumMutants {
                     .in(
                             READ,
                             "failure -> guarded(() -> failed(node, failure)));",
-                            "failure -> guarded(() -> answered(node, null)));")
+                            "failure -> guarded(() -> responded(node, null)));")
                     .caughtBySeed(20, Promise.READS_SEE_ACKNOWLEDGED_WRITES),
             Mutant.of("list-beyond-the-shortest-page", "A page of a list goes on where one node has not looked yet.")
                     .in(LIST, "key != null && isWithin(key, upTo)", "key != null")
                     .caughtByTest("replication.ListTallyTest", LISTS_NOTHING),
             Mutant.of("stale-key-listed", "A key that only some of its replicas hold is listed without a read.")
-                    .in(LIST, "            isAlike &= counted == 0 || isSame(said, listed);\n", "")
+                    .in(LIST, "            isAlike &= counted == 0 || isSame(candidate, listed);\n", "")
                     .caughtByTest("replication.ListCoordinationTest", LISTS_NOTHING),
             Mutant.of("stale-key-proves-a-prefix", "A prefix is listed for a key that only some of its replicas hold.")
                     .in("replication/ListCandidate.java", "} else if (key.isAlike()) {", "} else {")
@@ -59,8 +59,8 @@ final class QuorumMutants {
             Mutant.of("digests-not-compared", "A replica that holds anything says that it is what the asker holds.")
                     .in(
                             "node/storage/StorageService.java",
-                            "wanted.held() != null && wanted.held().equals(held.digest())",
-                            "wanted.held() != null")
+                            "wanted.knownDigest() != null && wanted.knownDigest().equals(held.digest())",
+                            "wanted.knownDigest() != null")
                     .caughtBySeed(2, Promise.READS_SEE_ACKNOWLEDGED_WRITES),
             Mutant.of("repair-with-the-loser", "Stale replicas are sent what the first replica holds.")
                     .in("quorum/ReadTally.java", "        Record target = mergedRecord();", """
@@ -73,8 +73,8 @@ final class QuorumMutants {
             Mutant.of("answered-before-blocking-repair", "A read answers while its blocking repair is under way.")
                     .in(
                             READ,
-                            "blocking.start().onComplete(held -> complete(met), failure",
-                            "complete(met);\n            blocking.start().onComplete(held -> {}, failure")
+                            "blockingRepair.start().onComplete(held -> complete(result), failure",
+                            "complete(result);\n            blockingRepair.start().onComplete(held -> {}, failure")
                     .caughtBySeed(153, Promise.READS_NEVER_GO_BACK),
             Mutant.of(
                             "sent-called-not-applied",
@@ -85,7 +85,7 @@ final class QuorumMutants {
                             "return new KvorumException(FailureCode.UNAVAILABLE, where")
                     .caughtBySeed(52, Promise.NO_WRITE_DONE_TWICE),
             Mutant.of("read-deadline-ignored", "A read does not end at its deadline.")
-                    .in(READ, "            alarm = ports.scheduler().after(remaining, this::expired);\n", "")
+                    .in(READ, "            timer = ports.scheduler().after(remaining, this::onTimeout);\n", "")
                     .caughtByTest(
                             "replication.ReadCoordinationTest",
                             "peers have their own, shorter time; the first seed to exceed all of it is 2241"),
@@ -106,8 +106,8 @@ final class QuorumMutants {
             Mutant.of("redelivery-forgotten", "What a replica missed is not delivered later.")
                     .in(
                             "replication/repair/HintedHandoff.java",
-                            "        if (isMember.test(node)) {\n            missed",
-                            "        if (node.isEmpty()) {\n            missed")
+                            "        if (isMember.test(node)) {\n            targets",
+                            "        if (node.isEmpty()) {\n            targets")
                     .caughtByTest(
                             "replication.repair.HintedHandoffTest",
                             "redelivery is a help: reads and comparisons do without it"),
@@ -183,11 +183,11 @@ final class QuorumMutants {
             Mutant.of("doubled-call-done-twice", "A forwarded write that arrives twice is written twice.")
                     .in(
                             "http/internal/TakenCalls.java",
-                            "if (!taken.add(id)) {",
-                            "if (!taken.add(id) && id.isEmpty()) {")
+                            "if (!recentIds.add(id)) {",
+                            "if (!recentIds.add(id) && id.isEmpty()) {")
                     .caughtBySeed(76, Promise.NO_WRITE_DONE_TWICE),
             Mutant.of("moved-replicas-skipped", "A write is acknowledged by replicas that are none any more.")
-                    .in(WRITE_PATH, "!inForce.hasMoved(request.key(), asOf)", "request != null")
+                    .in(WRITE_PATH, "!currentLayout.hasMoved(request.key(), asOf)", "request != null")
                     .caughtByTest(
                             "replication.MovedReplicasTest",
                             "no change of members fell into the milliseconds of a write in 2,500 seeds"),

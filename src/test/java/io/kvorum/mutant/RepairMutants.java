@@ -10,7 +10,7 @@ final class RepairMutants {
             "replication.digest.DifferingBucketsTest#few_scans_leave_few_records_for_each_missed_write";
     private static final String CURSORS = "replication/transfer/TransferCursors.java";
     private static final String SCHEDULES = "sim.repair.RepairSchedulesTest";
-    private static final String RESTARTS = "sim.repair.RestartScansTest#of_12_nodes_only_replicas_that_differ_scan";
+    private static final String RESTARTS = "sim.repair.RestartScansTest#only_diverged_replicas_scan_among_12_nodes";
     private static final String PULL = "replication/transfer/DifferencePull.java";
     private static final String PROGRESS = "replication/transfer/TransferProgress.java";
     private static final String TRANSFERS = "sim.repair.TransferSchedulesTest#";
@@ -64,7 +64,10 @@ final class RepairMutants {
                             "node.storage.StoreWalksTest",
                             "the answer with a page must get lost, and no other source have its keys"),
             Mutant.of("range-asked-for-by-an-old-list", "A page of a source that goes by another member list counts.")
-                    .in("peer/Peers.java", ".compose(response -> tellsOf(asOf, response)", ".compose(response -> true")
+                    .in(
+                            "peer/Peers.java",
+                            ".compose(response -> reportsTopology(asOf, response)",
+                            ".compose(response -> true")
                     .caughtByTest(
                             "peer.PeersTest",
                             "a disk must be replaced after a change of members, and its owner be slow to learn of that; the"
@@ -82,14 +85,14 @@ final class RepairMutants {
                             PROGRESS,
                             "unclaimed = unclaimed.minus(claim.ranges());",
                             "unclaimed = copies < 2 ? unclaimed : unclaimed.minus(claim.ranges());")
-                    .caughtByTest(TRANSFERS + "each_record_travels_once", ONLY_COST),
+                    .caughtByTest(TRANSFERS + "rebuild_move_and_join_transfer_each_record_once", ONLY_COST),
             Mutant.of("sources-compared-at-once", "All sources send what a node on old files has missed.")
                     .in(PROGRESS, "copies == 0 && !isComparing && ", "copies == 0 && ")
                     .caughtByTest(TRANSFERS + "node_on_old_files_fetches_only_what_it_missed", ONLY_COST),
             Mutant.of("differences-not-fetched", "A transfer ends with the copy from one source.")
                     .in(PULL, "differing.isEmpty()", "true")
                     .caughtByTest(
-                            TRANSFERS + "what_only_one_source_holds_arrives",
+                            TRANSFERS + "records_held_by_only_one_source_are_transferred",
                             "anti-entropy mostly brings the rest in time"),
             Mutant.of(
                             "offer-outlives-a-lost-disk",
@@ -111,14 +114,15 @@ final class RepairMutants {
                     .caughtByTest(TRANSFERS + "copy_resumes_after_a_power_loss", ONLY_COST),
             Mutant.of("copy-position-trusted", "A copy resumes after records that have been discarded.")
                     .in("replication/transfer/BulkCopy.java", "present >= saved / 2 && ", "")
-                    .caughtByTest(TRANSFERS + "position_of_discarded_records_skips_nothing", ONLY_COST),
+                    .caughtByTest(
+                            TRANSFERS + "saved_transfer_position_is_ignored_when_its_records_are_gone", ONLY_COST),
             Mutant.of("transfer-not-resumed", "A failed page starts the transfer again.")
                     .in(CURSORS, "cursorOrNull.contains(SEPARATOR)", "false")
                     .caughtByTest(SCHEDULES, ONLY_COST),
             Mutant.of("cursor-outlives-a-restart", "A source takes a cursor of its former incarnation.")
                     .in(CURSORS, "incarnation + SEPARATOR + ", "")
                     .caughtByTest(
-                            SCHEDULES + "#cursor_from_before_a_restart_does_not_lead_into_another_walk",
+                            SCHEDULES + "#cursor_from_before_a_restart_does_not_resume_an_unrelated_scan",
                             "another walk must have come just as far since the restart"),
             Mutant.of("cursor-outlives-the-receiving", "Pages count that a source gave before it held its ranges.")
                     .in(CURSORS, " + state.wireName() + SEPARATOR", "")

@@ -17,12 +17,13 @@ final class ReservedPurgeMutants {
                             "retention.purgeableMillis(ports.clock().wallMillis())",
                             "ports.clock().wallMillis()")
                     .caughtByTest(
-                            SCHEDULES + "expired_value_goes_while_a_replica_is_down_and_the_rest_when_it_is_back",
+                            SCHEDULES
+                                    + "expired_value_is_freed_while_a_replica_is_down_and_its_record_is_purged_when_it_returns",
                             "clocks must differ at the moment of a sweep"),
             Mutant.of("dropped-value-is-settled", "Replicas count as agreed although only one has dropped the value.")
                     .in("quorum/VoteTally.java", "one.isTombstone() == other.isTombstone()", "true")
                     .caughtByTest(
-                            SCHEDULES + "value_that_one_replica_has_dropped_is_written_down_before_a_reader_is_told",
+                            SCHEDULES + "read_replicates_an_expiry_seen_on_one_replica_before_reporting_it",
                             "one clock must be wrong unnoticed"),
             Mutant.of(
                             "reserved-purge-without-silent-member",
@@ -35,36 +36,36 @@ final class ReservedPurgeMutants {
                             "isWitnessed(holders) ? purge",
                             "true ? purge")
                     .caughtByTest(
-                            SCHEDULES + "key_stays_while_a_member_is_silent_that_may_hold_a_write_of_unknown_outcome",
+                            SCHEDULES + "key_is_kept_while_an_unresponsive_member_may_hold_a_write_of_unknown_outcome",
                             "the silent member must hold a value"),
             Mutant.of("reserved-purge-repairs-nothing", "A key stays for good when one replica missed its last write.")
                     .in(PURGE, "repair(answers.objected())", "repair(List.of())")
                     .caughtByTest(
-                            SCHEDULES + "replica_that_missed_the_release_is_repaired_so_that_the_key_can_go",
+                            SCHEDULES + "replica_that_missed_the_release_is_repaired_so_that_the_key_can_be_purged",
                             "nobody must read the key"),
             Mutant.of("floor-ignored-by-steps", "A replica takes a step of a round that lies below its promise floor.")
                     .in("paxos/Acceptor.java", "isBelowFloor(ballot, floorMillis) ?", "floorMillis < 0 ?")
                     .caughtByTest(
-                            SCHEDULES + "late_step_does_not_bring_a_purged_lock_back",
+                            SCHEDULES + "late_accept_does_not_resurrect_a_purged_lock",
                             "the step must come after the purge"),
             Mutant.of("floor-forgotten-at-start", "A node starts without its promise floor.")
                     .in(METADATA, "recovered.promiseFloorMillis()", "0")
                     .caughtByTest(
-                            SCHEDULES + "late_step_does_not_bring_a_purged_lock_back",
+                            SCHEDULES + "late_accept_does_not_resurrect_a_purged_lock",
                             "the step must come after the purge and a start"),
             Mutant.of(
                             "floor-ignored-by-copies",
                             "A replica takes a copy of a reserved value that lies below its promise floor.")
                     .in("paxos/Acceptor.java", "isBelowFloor(copy.maxTimestamp(), floorMillis)", "false")
                     .caughtByTest(
-                            SCHEDULES + "late_copy_does_not_bring_a_purged_lock_back",
+                            SCHEDULES + "late_copy_does_not_resurrect_a_purged_lock",
                             "the copy must come after the purge"),
             Mutant.of(
                             "retry-below-floor",
                             "A write is tried again although the key that showed its outcome may be purged.")
                     .in(PROPOSAL, "Acceptor.isBelowFloor(own.timestamp(), floorMillis)", "floorMillis < 0")
                     .caughtByTest(
-                            SCHEDULES + "write_is_not_tried_again_once_the_key_that_showed_its_outcome_may_be_purged",
+                            SCHEDULES + "write_is_not_retried_once_the_evidence_of_its_outcome_may_have_been_purged",
                             "the request must outlast a purge"),
             Mutant.of("plain-write-not-noted", "A round does not note that it found a plain write.")
                     .in(PROPOSAL, "ReservedKeys.plainUntilMillis(found)", "0")
@@ -83,7 +84,7 @@ final class ReservedPurgeMutants {
                             "A member takes a promise floor below which one of its writes may be under way.")
                     .in(RECORDS, "retention.highestFloorMillis(clock.wallMillis())", "clock.wallMillis()")
                     .caughtByTest(
-                            SCHEDULES + "member_refuses_a_floor_below_which_one_of_its_writes_may_still_be_under_way",
+                            SCHEDULES + "member_refuses_a_floor_below_which_one_of_its_writes_may_still_be_in_flight",
                             "the member that asks must have a fast clock"),
             Mutant.of(
                             "departed-node-keeps-reserved-keys",

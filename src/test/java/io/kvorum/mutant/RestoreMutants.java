@@ -14,7 +14,7 @@ final class RestoreMutants {
     static final List<Mutant> ALL = List.of(
             Mutant.of("resume-trusts-one-replica", "A resumed restore skips the writes that were in flight.")
                     .in(RUN, REPEAT, "")
-                    .caughtByTest(TEST + "only_the_last_rounds_are_written_twice", WHY),
+                    .caughtByTest(TEST + "a_resumed_restore_rewrites_only_the_last_two_windows", WHY),
             Mutant.of("resume-buries-its-doubts", "The writes in doubt are repeated after the missing ones.")
                     .in(RUN, REPEAT, "")
                     .in(RUN, MISSING, MISSING + REPEAT)
@@ -41,10 +41,10 @@ final class RestoreMutants {
                     .caughtByTest("cli.command.CheckedServersTest", WHY),
             Mutant.of("restore-gives-up-on-a-restart", "A restore waits only a minute for nodes that restart.")
                     .in(RUN, "Patience.forRestarts(cluster, report)", "new Patience(cluster, report)")
-                    .caughtByTest(TEST + "nodes_may_be_down_for_minutes_but_not_for_ever", WHY),
+                    .caughtByTest(TEST + "a_restore_survives_14_minutes_of_downtime_but_not_16", WHY),
             Mutant.of("restore-outlasts-its-cluster", "A restore succeeds although the nodes came back empty.")
                     .in(RUN, "!target.equals(now)", "false")
-                    .caughtByTest(TEST + "nodes_that_return_as_another_cluster_fail_the_restore", WHY),
+                    .caughtByTest(TEST + "a_restore_fails_if_the_cluster_id_changes", WHY),
             Mutant.of("wait-ignores-progress", "`--wait` gives up after ten minutes although keys are being copied.")
                     .in("cli/cluster/Waiting.java", "shares.idleSeconds(tasks).ifPresent(limit::progressed);", "")
                     .caughtByTest("cli.cluster.WaitLimitTest", WHY),

@@ -21,11 +21,12 @@ final class RetryMutants {
                             BATCH,
                             "receipts.put(entry.client, entry.birth(), ReceiptAnswers.stored(receipt, mayBeRepeated));",
                             "")
-                    .caughtByTest(SCHEDULES + "twins_that_share_a_round_count_once", "two attempts must arrive"),
+                    .caughtByTest(
+                            SCHEDULES + "duplicates_that_share_a_round_are_applied_once", "two attempts must arrive"),
             Mutant.of("receipts-not-carried-on", "A round without an id drops the receipts that it found.")
                     .in("replication/paxos/Proposer.java", "if (!change.hasReceipts() &&", "if (change == null &&")
                     .caughtByTest(
-                            SCHEDULES + "repeats_get_the_original_answers_although_the_key_has_changed_since",
+                            SCHEDULES + "retries_get_the_original_responses_although_the_key_has_changed_since",
                             "a lost receipt only makes the outcome unknown"),
             Mutant.of("receipt-told-before-write", "A repeat is answered from a receipt that one replica holds.")
                     .in(
@@ -33,19 +34,19 @@ final class RetryMutants {
                             "        dots = null;\n",
                             "        dots = null; if (entries.get(0).made.isEmpty()) { answer(new ReadAnswer(\"\", found, null), nowMillis); }\n")
                     .caughtByTest(
-                            SCHEDULES + "receipt_on_one_replica_is_not_told_before_a_majority_has_it",
+                            SCHEDULES + "receipt_on_one_replica_is_not_returned_before_a_majority_has_it",
                             "the first attempt must stop halfway"),
             Mutant.of("repeat-refused-by-look", "A repeat is refused without a receipt.")
                     .in(BATCH, "!entry.attempt.first() || ", "")
                     .caughtByTest(
-                            SCHEDULES + "late_twin_of_a_refused_take_leaves_the_next_token",
+                            SCHEDULES + "late_duplicate_of_a_refused_take_does_not_take_the_next_token",
                             "the first attempt must arrive last"),
             Mutant.of(
                             "replaced-round-not-applied",
                             "A write whose receipt a plain copy has replaced counts as not applied.")
                     .in(BATCH, "found.context().covers(last.dot())", "false")
                     .caughtByTest(
-                            "sim.paxos.LoneCallerSchedulesTest#write_that_stood_before_a_plain_copy_replaced_it_stays_unknown",
+                            "sim.paxos.LoneCallerSchedulesTest#chosen_write_that_a_plain_write_replaced_has_an_unknown_outcome",
                             "a read and a plain copy must come between two rounds of one attempt"),
             Mutant.of("any-refusal-ends-doubt", "A client takes the refusal of a repeat for that of the whole call.")
                     .in(WRITE, "doubtful == 0 || isVerdict(code)", "code != null")
@@ -62,8 +63,8 @@ final class RetryMutants {
                             "A replica reports the failure of its repeat as that of the client's attempt.")
                     .in(
                             FORWARDER,
-                            "own == null ? repeatsClientsAttempt : own.isInDoubt()",
-                            "own != null && own.isInDoubt()")
+                            "retryState == null ? retriesClientsAttempt : retryState.isInDoubt()",
+                            "retryState != null && retryState.isInDoubt()")
                     .caughtByTest(
                             FORWARDS + "outcome_stays_unknown_if_the_repeat_of_a_clients_attempt_is_refused",
                             "the home's response must be lost, and the repeat must find no majority"),
@@ -83,12 +84,12 @@ final class RetryMutants {
                             "written.compareTo(found.promised()) < 0 ? written : found.promised()",
                             "HybridTimestamp.ZERO")
                     .caughtByTest(
-                            SCHEDULES + "repeat_is_not_applied_again_after_the_receipts_were_stripped",
+                            SCHEDULES + "retry_is_not_applied_again_after_the_receipts_were_stripped",
                             "the receipts must go during the call"),
             Mutant.of("round-below-birth", "A round takes a timestamp before the birth of its write.")
                     .in(BATCH, "latest = latest.max(entry.attempt.notBefore());", "")
                     .caughtByTest(
-                            SCHEDULES + "repeat_is_not_applied_again_after_the_receipts_were_stripped",
+                            SCHEDULES + "retry_is_not_applied_again_after_the_receipts_were_stripped",
                             "the id must be slightly ahead"),
             Mutant.of("horizon-ignores-floor", "A purged key claims to have had no receipts.")
                     .in(RECEIPTS, "if (floorMillis > 0) {", "if (floorMillis < 0) {")
@@ -103,7 +104,7 @@ final class RetryMutants {
             Mutant.of("window-never-closes", "A late attempt of a plain write takes a fresh timestamp.")
                     .in("storage/engine/Appender.java", "window.requireOpenAt(timestamp);", "")
                     .caughtByTest(
-                            SCHEDULES + "woken_node_does_not_undo_the_delete_that_followed_a_repeated_put",
+                            SCHEDULES + "resumed_node_does_not_undo_the_delete_that_followed_a_retried_put",
                             "an attempt must outlast its call"),
             Mutant.of("windows-overlap", "The window of a repeat begins at the birth.")
                     .in(WRITE, "ids.tick().max(notBefore)", "id.birth()")
@@ -138,25 +139,28 @@ final class RetryMutants {
                             "request.retry.KeyCallsTest#a_put_has_succeeded_once_a_put_after_its_window_has",
                             "the attempt must arrive after its call, and inside its window"),
             Mutant.of("plain-repeat-unprepared", "The repeat of a plain write does not ask a majority first.")
-                    .in("replication/WritePath.java", "if (request.timestamps().isExact()) {", "if (request == null) {")
+                    .in(
+                            "replication/WritePath.java",
+                            "if (request.timestampWindow().isExact()) {",
+                            "if (request == null) {")
                     .caughtByTest(
-                            SCHEDULES + "repeat_at_a_replica_that_missed_the_take_does_not_bring_the_value_back",
+                            SCHEDULES + "retry_at_a_replica_that_missed_the_take_does_not_resurrect_the_value",
                             "a take must come between the attempts"),
             Mutant.of("plain-repeat-only-reads", "A replica promises a round below a repeat that it was told of.")
                     .in(
-                            "replication/PlainRepeat.java",
+                            "replication/PlainWriteRetry.java",
                             "barringRoundsUpTo(timestamp)",
                             "barringRoundsUpTo(HybridTimestamp.ZERO)")
                     .caughtByTest(
                             SCHEDULES
-                                    + "repeat_that_races_a_take_with_an_earlier_timestamp_does_not_bring_the_value_back",
+                                    + "retry_that_races_a_take_with_an_earlier_timestamp_does_not_resurrect_the_value",
                             "a take must come inside the repeat"),
             Mutant.of(
                             "round-repeats-plain-write",
                             "A round applies a plain write whose first attempt it may have found.")
                     .in(BATCH, "heedsPlainWrites && ", "entry == null && ")
                     .caughtByTest(
-                            SCHEDULES + "repeat_at_a_replica_that_missed_the_take_does_not_bring_the_value_back",
+                            SCHEDULES + "retry_at_a_replica_that_missed_the_take_does_not_resurrect_the_value",
                             "a take must come between the attempts"));
 
     private RetryMutants() {}

@@ -29,7 +29,7 @@ final class StorageMutants {
             Mutant.of("repeated-record-acked-at-once", "A record that comes again does not wait for its own fsync.")
                     .in(
                             "storage/engine/Appender.java",
-                            "return waiting != null ? waiting : new Appended(",
+                            "return pendingAppend != null ? pendingAppend : new Appended(",
                             "return new Appended(")
                     .caughtByTest(
                             "storage.engine.StorageEngineTest",
@@ -64,7 +64,7 @@ final class StorageMutants {
                             "storage.recovery.FsyncMatrixTest",
                             "no simulated power loss met a retried fsync of the log before seed 400"),
             Mutant.of("refused-overwrite-acknowledged", "A batch that the kernel refused half-way counts as on disk.")
-                    .in(WRITER, "                refused.run();", "                landed();")
+                    .in(WRITER, "                refused.run();", "                completed();")
                     .caughtBySeed(1, Promise.STARTS_AGAIN),
             Mutant.of(
                             "overwrite-not-synced",
@@ -72,7 +72,7 @@ final class StorageMutants {
                     .in("runtime/UringFile.java", "RWF_DSYNC = 2", "RWF_DSYNC = 0")
                     .caughtByTest("runtime.UringOrdersTest", "a simulated node asks no kernel"),
             Mutant.of("tail-trusted-as-read", "Recovery trusts the last batch without writing it again.")
-                    .in("storage/wal/TailRepair.java", "                writeAgain(file, last);\n", "")
+                    .in("storage/wal/TailRepair.java", "                rewriteTail(file, last);\n", "")
                     .caughtBySeed(68, Promise.STARTS_AGAIN),
             Mutant.of("corruption-taken-for-a-tear", "Damage is cut off whatever proves that it was on disk.")
                     .in(
@@ -109,13 +109,13 @@ final class StorageMutants {
             Mutant.of("full-disk-acknowledged", "The writes of a batch that met a full disk are acknowledged.")
                     .in(
                             WAL,
-                            "        flush();\n        batches.forEach(batch -> failWaiters(batch, why));",
+                            "        flush();\n        batches.forEach(batch -> failWaiters(batch, failure));",
                             "        flush();\n        batches.forEach(batch -> acknowledge(batch));")
                     .caughtByTest(
                             "storage.engine.DiskTroubleTest",
                             "a batch that fits stays, and no simulated one was dropped before seed 400"),
             Mutant.of("full-batch-left-in-the-log", "What was written of a batch that met a full disk stays.")
-                    .in(WRITER, "            cutBack();\n", "")
+                    .in(WRITER, "            rollBackPartialWrite();\n", "")
                     .caughtByTest(
                             "storage.engine.DiskTroubleTest", "a simulated disk fills too soon to take a whole record"),
             Mutant.of("reads-show-what-is-not-durable", "Reads show writes whose fsync is under way.")
@@ -194,18 +194,21 @@ final class StorageMutants {
             Mutant.of(
                             "old-sample-of-space-counts",
                             "A batch reports the free space of the time when the disk was full.")
-                    .in("storage/wal/Wal.java", "room.accept(usable);", "stale = usable;")
+                    .in("storage/wal/Wal.java", "onFreeSpace.accept(usable);", "stale = usable;")
                     .in(
                             "storage/wal/Wal.java",
-                            "private final LongConsumer room;",
-                            "private final LongConsumer room; long stale = -1;")
+                            "private final LongConsumer onFreeSpace;",
+                            "private final LongConsumer onFreeSpace; long stale = -1;")
                     .in(
                             "storage/wal/Wal.java",
-                            "owner.committed(batch, landed);",
-                            "owner.committed(batch, landed); if (stale >= 0) room.accept(stale); stale = -1;")
+                            "owner.committed(batch, written);",
+                            "owner.committed(batch, written); if (stale >= 0) onFreeSpace.accept(stale); stale = -1;")
                     .caughtByTest("storage.wal.OverwriteTest", "the disk must fill between two batches"),
             Mutant.of("actor-kept-after-a-full-disk", "After a batch was dropped its dots are counted on from.")
-                    .in(ENGINE, "            minter.renew();\n            space.full();", "            space.full();")
+                    .in(
+                            ENGINE,
+                            "            minter.renewActor();\n            space.full();",
+                            "            space.full();")
                     .caughtByTest(
                             "storage.engine.DiskTroubleTest",
                             "a later write through the same node hides what it drops"));

@@ -9,13 +9,13 @@ final class TuningMutants {
             Mutant.of("deferred-copy-counts-as-stored", "A deferred copy counts as stored, and is never sent.")
                     .in(
                             "replication/WriteCoordination.java",
-                            "guarded(() -> store(node, until))",
+                            "guarded(() -> store(node, callDeadlineNanos))",
                             "guarded(() -> onAck(node))")
                     .caughtByTunedSeed(9, Promise.REPLICAS_AGREE),
             Mutant.of(
                             "front-loop-does-not-wait-for-news",
                             "A front loop counts an answer before the home loop has learnt from it.")
-                    .in("peer/FrontLinks.java", "isNews(reply) || peers.isLearning()", "false")
+                    .in("peer/FrontLinks.java", "hasNewClusterState(reply) || peers.isLearning()", "false")
                     .caughtByTunedSeed(22, Promise.COORDINATORS_LEARN),
             Mutant.of("full-memory-takes-new-keys", "A node whose memory is full takes keys that it does not hold yet.")
                     .in(
@@ -26,8 +26,8 @@ final class TuningMutants {
             Mutant.of("hint-memory-for-each-peer", "Each peer that is down gets the whole memory limit for hints.")
                     .in(
                             "replication/repair/HintedHandoff.java",
-                            "excess += one.queue.bytes();",
-                            "excess = Math.max(excess, one.queue.bytes() - settings.backlogBytes());")
+                            "excess += target.queue.bytes();",
+                            "excess = Math.max(excess, target.queue.bytes() - settings.backlogBytes());")
                     .caughtByTunedSeed(48, Promise.BOUNDED),
             Mutant.of(
                             "overwrite-off-the-heap-lost",

@@ -38,7 +38,7 @@ final class VoterMutants {
                             "kept.votes(number, placement)",
                             "lists.get(number).rangesOf(voter, placement)")
                     .caughtByTest(
-                            SCHEDULES + "#two_exchanges_in_a_row_give_no_vote_until_the_first_is_made_up_for",
+                            SCHEDULES + "#second_replacement_grants_no_vote_until_the_first_transfer_completes",
                             "a second change must come before the keys of the first"),
             Mutant.of(
                             "voter-list-below-a-majority",
@@ -49,7 +49,7 @@ final class VoterMutants {
                             "return VoterList.majorityOf(n);",
                             "return Math.min(sources(number).size(), VoterList.majorityOf(n));")
                     .caughtByTest(
-                            SCHEDULES + "#one_of_two_that_leaves_and_still_runs_elects_its_successor",
+                            SCHEDULES + "#departed_voter_of_two_helps_to_elect_its_successor",
                             "the cluster must shrink to one member"),
             Mutant.of("empty-disk-is-the-same-voter", "A node on an empty disk has the vote of the one before.")
                     .in("cluster/VotingRights.java", "Voter.freshMark(entropy)", "Voter.freshMark(() -> 0)")
@@ -69,7 +69,7 @@ final class VoterMutants {
                             "A former replica removes a reserved key that a voter has yet to receive.")
                     .in(GATE, "!now.state().lists().isSettled()", "false")
                     .caughtByTest(
-                            SCHEDULES + "#former_replica_keeps_a_reserved_key_until_every_voter_has_received",
+                            SCHEDULES + "#former_replica_keeps_a_reserved_key_until_all_voters_finish_their_transfers",
                             "the keys must be ten seconds late"),
             Mutant.of(
                             "accepted-list-overlooked",

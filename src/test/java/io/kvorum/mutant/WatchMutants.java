@@ -19,7 +19,7 @@ final class WatchMutants {
     private static final String KEYS = "sim.watch.KeyWatchSchedulesTest#";
     private static final String OVERFLOW =
             SCHEDULES + "put_and_delete_that_a_full_journal_dropped_are_found_by_a_sweep";
-    private static final String RESUMED = EVENTS + "resumed_follower_hears_only_what_it_missed";
+    private static final String RESUMED = EVENTS + "resumed_follower_receives_only_what_it_missed";
     private static final String LAGS = SCHEDULES + "node_that_lags_sends_a_new_follower_nothing_until_it_has_caught_up";
     private static final String NEEDS_FOLLOWER = "it takes a follower";
 
@@ -32,14 +32,16 @@ final class WatchMutants {
             Mutant.of("journal-outlives-transfer", "A member keeps its journal when it comes to answer more keys.")
                     .in(MEMBER, "journal == null || ofGeneration > generation", "journal == null")
                     .caughtByTest(
-                            SCHEDULES + "write_at_a_member_that_still_receives_its_keys_is_heard_when_it_has_them",
+                            SCHEDULES
+                                    + "write_at_a_member_that_is_still_receiving_keys_is_delivered_after_the_transfer",
                             "only the new member may have the write"),
             Mutant.of("only-own-journal-is-heard", "The serving node ignores the notices of the other members.")
                     .in(
                             "replication/watch/Watches.java",
                             "for (Notice notice : polled.notices()) {",
                             "for (Notice notice : node.equals(context.settings().self()) ? polled.notices() : List.<Notice>of()) {")
-                    .caughtByTest(SCHEDULES + "write_on_one_replica_is_heard", "the write must miss the serving node"),
+                    .caughtByTest(
+                            SCHEDULES + "write_on_one_replica_is_delivered", "the write must miss the serving node"),
             Mutant.of("unused-view-polls", "A node without followers goes on polling for its views.")
                     .in("replication/watch/Watches.java", "return !followers.isEmpty();", "return true;")
                     .caughtByTest(
@@ -49,7 +51,7 @@ final class WatchMutants {
             Mutant.of("polls-stay-paused", "A new follower does not resume the polls of an unused view.")
                     .in("replication/watch/JournalFeed.java", "answer));\n        resume();", "answer));")
                     .caughtByTest(
-                            EVENTS + "next_follower_of_a_view_that_missed_nothing_hears_a_write_at_once",
+                            EVENTS + "next_follower_of_a_view_that_missed_nothing_receives_a_write_immediately",
                             "the view must have missed nothing"),
             Mutant.of("key-subscribes-everywhere", "A watch of one key subscribes at all members.")
                     .in(SCOPE, KEY_MEMBERS, "layout.nodes()")
@@ -60,7 +62,7 @@ final class WatchMutants {
                             "marks.cancel();\n        subscribeTo(scope().members());",
                             "marks.cancel(); subscribeTo(members);")
                     .caughtByTest(
-                            KEYS + "follower_hears_the_replica_that_an_immediate_join_gave_its_key",
+                            KEYS + "follower_receives_writes_from_a_replica_added_by_an_immediate_join",
                             "only the new replica may have the write"),
             Mutant.of("overflow-brings-no-sweep", "Nothing replaces the notices that a full journal dropped.")
                     .in(SUBSCRIPTION, "follows(ofJournal) && sweptFrom < upTo", "false")
@@ -71,16 +73,16 @@ final class WatchMutants {
             Mutant.of("sweep-by-members-clock", "A sweep leaves out what has ended by the member's clock.")
                     .in(MEMBER, "sweep.after(), sweep.nowMillis())", "sweep.after(), ports.clock().wallMillis())")
                     .caughtByTest(
-                            SCHEDULES + "sweep_finds_a_value_that_has_ended_only_by_the_members_clock",
+                            SCHEDULES + "sweep_finds_a_value_that_has_expired_only_by_the_members_clock",
                             "only a member whose clock is ahead may have the value"),
             Mutant.of("event-before-repair", "A view shows a value that its read has not brought to W replicas.")
                     .in("replication/ReadCoordination.java", " || observer != null)", ")")
                     .caughtByTest(
-                            SCHEDULES + "value_that_was_sent_outlives_the_replica_that_had_it_alone",
+                            SCHEDULES + "delivered_value_survives_the_only_replica_that_it_was_written_to",
                             "two nodes must die right after the event"),
             Mutant.of("watch-reads-reserved-key-plainly", "A view shows a half-written round without completing it.")
                     .in(READ_PATH, "true, observer);", "false, observer);")
-                    .caughtByTest(SCHEDULES + "half_written_round_is_not_sent", "a round must stop half way"),
+                    .caughtByTest(SCHEDULES + "partly_accepted_write_is_not_delivered", "a round must stop half way"),
             Mutant.of("local-read-before-w", "A view shows its node's record before W replicas have announced it.")
                     .in(VIEW, "Math.max(layout.spec().w(), layout.spec().monotonicR())", "layout.spec().monotonicR()")
                     .caughtByTest(
@@ -89,12 +91,12 @@ final class WatchMutants {
             Mutant.of("local-read-behind-view", "A view trusts notices that a read has overtaken.")
                     .in(DIRTY, "isHeldHere() ? 0 : view.step()", "0")
                     .caughtByTest(
-                            SCHEDULES + "notices_that_a_read_has_overtaken_do_not_take_the_view_back",
+                            SCHEDULES + "notices_that_a_read_has_overtaken_do_not_roll_the_view_back",
                             "a poll and the own disk must be slower than a read"),
             Mutant.of("local-read-by-old-notice", "A view trusts the notices of a member that missed the last mark.")
                     .in(VIEW, ".filter(mark.holding()::containsKey)", "")
                     .caughtByTest(
-                            SCHEDULES + "notice_of_a_member_that_missed_the_last_mark_does_not_spare_the_read",
+                            SCHEDULES + "notice_from_a_member_that_missed_the_last_mark_still_requires_a_read",
                             "a member must be polled but miss a mark"),
             Mutant.of("local-read-of-reserved-key", "A view takes copies of a reserved record for votes.")
                     .in(MEMBER, " && !held.isReserved()", "")
@@ -111,7 +113,7 @@ final class WatchMutants {
                             "A replica's answer settles a key although it holds more than the read showed.")
                     .in(DIRTY, "if (!addsNothing(state)) {", "if (false) {")
                     .caughtByTest(
-                            SCHEDULES + "read_that_leaves_out_the_announcing_replica_settles_nothing",
+                            SCHEDULES + "read_that_excludes_the_announcing_replica_is_retried",
                             "read repair must fail too"),
             Mutant.of(
                             "late-answer-is-ignored",
@@ -122,17 +124,17 @@ final class WatchMutants {
                             NEEDS_FOLLOWER),
             Mutant.of("no-timer-for-ends", "A view does not read a key when its value ends.")
                     .in(VIEW, "setEndAlarm(END_RETRY_MILLIS);", "")
-                    .caughtByTest(EVENTS + "follower_hears_the_state_and_then_puts_deletes_and_ends", NEEDS_FOLLOWER),
+                    .caughtByTest(
+                            EVENTS + "follower_receives_the_state_and_then_puts_deletes_and_expiries", NEEDS_FOLLOWER),
             Mutant.of("mark-needs-only-r", "A mark stands on R replicas, also where these need not meet a write.")
                     .in("quorum/QuorumSpec.java", "Math.max(r, n - w + 1)", "r")
                     .caughtByTest(
-                            SCHEDULES
-                                    + "node_that_is_cut_off_says_stale_and_ends_the_stream_also_where_one_replica_answers_reads",
+                            SCHEDULES + "isolated_node_sends_stale_and_ends_the_stream_even_with_a_read_quorum_of_one",
                             NEEDS_FOLLOWER),
             Mutant.of("mark-ignores-dirty-keys", "A mark stands while keys are still being read.")
                     .in("replication/watch/Mark.java", "owed.get(node).add(key.held().key);", "")
                     .caughtByTest(
-                            SCHEDULES + "replica_that_said_nothing_does_not_count_before_it_has_answered_the_read",
+                            SCHEDULES + "replica_that_announced_nothing_does_not_count_before_it_responds_to_the_read",
                             NEEDS_FOLLOWER),
             Mutant.of("mark-ignores-positions", "A mark stands before the members' notices have been heard.")
                     .in(SUBSCRIPTION, " && feed.hasHeard(journal, renewal.lastChange())", "")
@@ -146,7 +148,7 @@ final class WatchMutants {
                     .in(SCOPE, KEY_MEMBERS, "layout.nodes()")
                     .in(SCOPE, "if (!filter.exact()) {", "if (true) {")
                     .caughtByTest(
-                            "sim.WatchSimulationTest#key_is_followed_in_a_large_cluster_with_zones_although_most_nodes_are_dead",
+                            "sim.WatchSimulationTest#key_watch_works_in_a_large_zoned_cluster_with_most_nodes_down",
                             "two nodes that are not its replicas must be dead"),
             Mutant.of("isolation-ends-every-watch", "An isolated node also ends the watches whose replicas it reaches.")
                     .in("replication/watch/Watches.java", "!view.scope().isCoveredBy(reached)", "true")
@@ -176,12 +178,12 @@ final class WatchMutants {
                     .in(FOLLOWER, "needsResync || needsGoneAfter() < keys.floor()", "needsResync")
                     .caughtByTest(
                             SCHEDULES
-                                    + "paused_follower_that_missed_a_dropped_delete_gets_resync_and_again_after_a_break",
+                                    + "paused_follower_that_missed_a_dropped_delete_gets_resync_and_again_after_reconnecting",
                             "the view must overflow while a follower pauses"),
             Mutant.of("resync-has-positions", "The id of `resync` lets a follower resume without the keys that follow.")
                     .in(FOLLOWER, "new WatchId(List.of(), 0, context.clock().wallMillis())", "view.marks().id()")
                     .caughtByTest(
-                            SCHEDULES + "follower_that_breaks_off_inside_a_resync_begins_it_again",
+                            SCHEDULES + "follower_that_disconnects_during_a_resync_starts_it_again",
                             "the stream must break inside a resync"),
             Mutant.of(
                             "resume-skips-newest-changes",
@@ -200,7 +202,7 @@ final class WatchMutants {
                             "After the clock was set back, a resumed follower keeps a value that the view saw end.")
                     .in(RESUMPTION, "context.clock().latestMillis()", "context.clock().wallMillis()")
                     .caughtByTest(
-                            SCHEDULES + "follower_hears_of_an_end_that_the_view_saw_before_its_clock_was_set_back",
+                            SCHEDULES + "follower_receives_an_expiry_that_the_view_saw_before_its_clock_was_set_back",
                             "the clock must be set back between an end and a resume"),
             Mutant.of(
                             "resume-sends-unread-deletes",
@@ -210,21 +212,22 @@ final class WatchMutants {
             Mutant.of("journal-with-gap-counts", "A follower resumes on journals that do not reach back to its id.")
                     .in(RESUMPTION, "if (replayed.whole()) {", "if (true) {")
                     .caughtByTest(
-                            SCHEDULES + "follower_that_was_away_while_the_journals_ended_gets_resync",
+                            SCHEDULES + "follower_that_was_disconnected_while_the_journals_were_lost_gets_resync",
                             "two members must restart while a follower is away"),
             Mutant.of(
                             "resume-ignores-clock",
                             "A node serves a follower before its clock has passed the time in the id.")
                     .in("replication/watch/Followers.java", "if (behindMillis > 0) {", "if (false) {")
                     .caughtByTest(
-                            SCHEDULES + "ended_value_does_not_return_at_a_node_whose_clock_is_behind",
+                            SCHEDULES + "expired_value_does_not_return_at_a_node_whose_clock_is_behind",
                             "the follower must change nodes right after an end"),
             Mutant.of(
                             "returned-value-keeps-id",
                             "A follower is sent a value although its id says that it has heard of the end.")
                     .in(FOLLOWER, "keyOrNull.expiresMillis <= id.endsMillis()", "false")
                     .caughtByTest(
-                            SCHEDULES + "value_that_returned_when_the_clock_was_set_back_ends_again_at_the_next_node",
+                            SCHEDULES
+                                    + "value_that_returned_when_the_clock_was_set_back_expires_again_at_the_next_node",
                             "the stream must break right after an ended value has returned"));
 
     private WatchMutants() {}

@@ -6,7 +6,7 @@ import io.kvorum.check.Seen;
 import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
 import io.kvorum.process.LocalNode;
-import io.kvorum.testing.NodeApi.Answer;
+import io.kvorum.testing.NodeApi.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,7 +118,7 @@ final class Aftermath {
 
     private List<String> owners(String key) {
         List<String> owners = new ArrayList<>();
-        Answer answer = cluster.nodes().get(0).api().call("GET", "/cluster/owners/" + key, null, PATIENCE);
+        Response answer = cluster.nodes().get(0).api().call("GET", "/cluster/owners/" + key, null, PATIENCE);
         answer.body()
                 .path("owners")
                 .forEach(owner -> owners.add(owner.path("id").asText()));
@@ -130,7 +130,7 @@ final class Aftermath {
 
     /** The line of the node's own record; empty when it never heard of the key. */
     private static String held(LocalNode node, String key) {
-        Answer answer = node.api().call("GET", "/internal/fetch/" + key, null, PATIENCE);
+        Response answer = node.api().call("GET", "/internal/fetch/" + key, null, PATIENCE);
         return switch (answer.status()) {
             case 200 -> answer.text();
             case 404 -> "";

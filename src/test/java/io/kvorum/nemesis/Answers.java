@@ -2,7 +2,7 @@ package io.kvorum.nemesis;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kvorum.check.Seen;
-import io.kvorum.testing.NodeApi.Answer;
+import io.kvorum.testing.NodeApi.Response;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.ContextToken;
 import io.kvorum.version.HybridTimestamp;
@@ -21,7 +21,7 @@ final class Answers {
     private Answers() {}
 
     /** What a read showed: 200, 300 or 404. */
-    static Seen seen(String key, Answer answer, ConflictPolicy policy) {
+    static Seen seen(String key, Response answer, ConflictPolicy policy) {
         JsonNode body = answer.body();
         if (answer.status() == 404) {
             if (!body.has("context")) {

@@ -41,7 +41,7 @@ final class Application implements AutoCloseable {
                 .timeout(timeout);
         workers.add(new Worker(name + "/single/", options));
         workers.add(new Worker(name + "/routed/", options.batching(true).routeByKey(true)));
-        workers.forEach(worker -> load.repeat(THINK_TIME, turn -> worker.callAll(turn + 1)));
+        workers.forEach(worker -> load.startWorker(THINK_TIME, turn -> worker.callAll(turn + 1)));
     }
 
     List<String> failures() {
@@ -102,17 +102,17 @@ final class Application implements AutoCloseable {
                         .isNotEmpty());
                 call("take", () -> assertThat(kv.take(token).text()).isEqualTo(value));
             }
-            call("add", () -> count(() -> kv.add(prefix + "count", 1).value()));
+            call("add", () -> incrementCounter(() -> kv.add(prefix + "count", 1).value()));
             call("batch", () -> {
                 List<BatchOutcome> outcomes = kv.batch(List.of(
                         BatchRequest.add(prefix + "count", 1, AddOptions.DEFAULT),
                         BatchRequest.put(prefix + "batched", value)));
-                count(() -> outcomes.get(0).added().value());
+                incrementCounter(() -> outcomes.get(0).added().value());
                 assertThat(outcomes.get(1).put().key()).endsWith("batched");
             });
         }
 
-        private void count(LongSupplier add) {
+        private void incrementCounter(LongSupplier add) {
             try {
                 long sum = add.getAsLong();
                 added++;

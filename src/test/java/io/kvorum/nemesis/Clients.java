@@ -48,7 +48,7 @@ final class Clients implements AutoCloseable {
 
     private void add(long seed, Consumer<Random> anyCall) {
         Random random = new Random(seed + 1_000);
-        load.repeat(MAX_THINK_TIME, random, () -> anyCall.accept(random));
+        load.startWorker(MAX_THINK_TIME, random, () -> anyCall.accept(random));
     }
 
     private void anyCall(NemesisClient client, Random random) {
@@ -72,7 +72,7 @@ final class Clients implements AutoCloseable {
     }
 
     private String anyKey(Random random) {
-        long now = load.turns() / CALLS_FOR_EACH_KEYS;
+        long now = load.iterations() / CALLS_FOR_EACH_KEYS;
         long generation = random.nextInt(10) == 0 ? random.nextLong(now + 1) : now;
         return random.nextInt(3) > 0
                 ? "hot" + generation + "-" + random.nextInt(HOT_KEYS)
@@ -81,7 +81,7 @@ final class Clients implements AutoCloseable {
 
     /** Waits until so many more calls have ended, with any result. */
     void awaitCalls(int more) {
-        load.awaitMore("calls of the clients", load::turns, more);
+        load.awaitIncrease("calls of the clients", load::iterations, more);
     }
 
     /** Writes that were acknowledged so far. */

@@ -39,7 +39,7 @@ final class FailoverClients implements AutoCloseable {
         for (int i = 0; i < count; i++) {
             Random own = new Random(random.nextLong());
             NemesisClient client = new NemesisClient(cluster, name + i);
-            all.load.repeat(MAX_THINK_TIME, own, () -> all.request(client, own));
+            all.load.startWorker(MAX_THINK_TIME, own, () -> all.request(client, own));
         }
         return all;
     }
@@ -96,7 +96,7 @@ final class FailoverClients implements AutoCloseable {
 
     /** Waits until so many more calls were answered. */
     void awaitAnswers(int more) {
-        load.awaitMore("answered calls", this::answers, more);
+        load.awaitIncrease("answered calls", this::answers, more);
     }
 
     private int answers() {

@@ -4,9 +4,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.kvorum.check.Asked;
 import io.kvorum.check.Porcupine;
 import io.kvorum.check.Register;
+import io.kvorum.check.RegisterOperation;
 import io.kvorum.check.Registers;
 import io.kvorum.process.LocalNode;
 import io.kvorum.replication.RepairMode;
@@ -99,6 +99,7 @@ class LinearizableIT {
                 .atMost(Cluster.PATIENCE)
                 .pollInSameThread()
                 .pollDelay(Duration.ZERO)
-                .until(() -> client.make(register.begin(Asked.READ), random).isDefinite());
+                .until(() -> client.make(register.begin(RegisterOperation.READ), random)
+                        .isDefinite());
     }
 }

@@ -6,7 +6,7 @@ import io.kvorum.check.History;
 import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
 import io.kvorum.process.LocalNode;
-import io.kvorum.testing.NodeApi.Answer;
+import io.kvorum.testing.NodeApi.Response;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.VectorClock;
 import java.time.Duration;
@@ -62,7 +62,7 @@ final class NemesisClient {
     /** Reads a key through a node. */
     Result read(LocalNode node, String key, Level level, Duration patience) {
         History.Read read = cluster.history().read(key, level.replicas());
-        Answer answer = call(node, "GET", path(key) + level.query("r"), null, patience);
+        Response answer = call(node, "GET", path(key) + level.query("r"), null, patience);
         Result result = result(node, answer, "read");
         if (result == Result.DONE) {
             if (answer.body().has("context")) {
@@ -101,7 +101,7 @@ final class NemesisClient {
             write.mayBeRepeated();
         }
         String method = value == null ? "DELETE" : "PUT";
-        Answer answer = call(node, method, path(key) + level.query("w"), body.isEmpty() ? null : body, patience);
+        Response answer = call(node, method, path(key) + level.query("w"), body.isEmpty() ? null : body, patience);
         Result result = result(node, answer, "write");
         if (result == Result.DONE) {
             contexts.put(key, answer.body().path("context").textValue());
@@ -122,25 +122,25 @@ final class NemesisClient {
         return "/kv/" + key;
     }
 
-    private Answer call(LocalNode node, String method, String target, ObjectNode body, Duration patience) {
+    private Response call(LocalNode node, String method, String target, ObjectNode body, Duration patience) {
         if (cluster.isClosing()) {
             throw new IllegalStateException("The cluster is being taken down");
         }
         long before = node.transitions();
-        Answer answer = node.api().call(method, target, body, patience);
-        if (answer.status() == Answer.LATE && patience.compareTo(PATIENT) >= 0 && node.transitions() == before) {
+        Response answer = node.api().call(method, target, body, patience);
+        if (answer.status() == Response.TIMED_OUT && patience.compareTo(PATIENT) >= 0 && node.transitions() == before) {
             broken(Promise.REQUESTS_END, node.id() + " left " + method + " " + target + " without an answer");
         }
         return answer;
     }
 
-    private Result result(LocalNode node, Answer answer, String kind) {
+    private Result result(LocalNode node, Response answer, String kind) {
         boolean read = kind.equals("read");
         Result result =
                 switch (answer.status()) {
-                    case Answer.NOT_SENT -> Result.NOT_SENT;
-                    case Answer.BROKEN -> Result.BROKEN;
-                    case Answer.LATE -> Result.LATE;
+                    case Response.NOT_SENT -> Result.NOT_SENT;
+                    case Response.CONNECTION_LOST -> Result.BROKEN;
+                    case Response.TIMED_OUT -> Result.LATE;
                     case 200 -> Result.DONE;
                     case 300, 404 -> read ? Result.DONE : refusal(node, answer, false);
                     default -> refusal(node, answer, read);
@@ -151,7 +151,7 @@ final class NemesisClient {
         return result;
     }
 
-    private Result refusal(LocalNode node, Answer answer, boolean read) {
+    private Result refusal(LocalNode node, Response answer, boolean read) {
         boolean known = FORESEEN.contains(answer.code())
                 && (read
                         || answer.outcome().equals("not_applied")

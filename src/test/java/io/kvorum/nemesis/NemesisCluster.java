@@ -50,7 +50,7 @@ final class NemesisCluster extends Cluster {
     static NemesisCluster start(NemesisSettings settings, Path directory, int smallDiskNode) {
         Requirements.require();
         SmallDisk.removeLeftovers();
-        Directories.remove(directory);
+        Directories.deleteRecursively(directory);
         createDirectories(directory);
         NetworkNamespaces network = NetworkNamespaces.of(settings.nodes());
         NemesisCluster cluster = new NemesisCluster(settings, directory, network, smallDiskNode);
@@ -102,7 +102,7 @@ final class NemesisCluster extends Cluster {
             super.close();
             network.close();
             smallDisk.close();
-            nodes().forEach(node -> Directories.remove(data(node.number())));
+            nodes().forEach(node -> Directories.deleteRecursively(data(node.number())));
         }
     }
 }

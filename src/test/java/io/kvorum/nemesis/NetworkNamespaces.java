@@ -57,7 +57,7 @@ final class NetworkNamespaces implements AutoCloseable {
         String used =
                 Shell.run("ip", "-4", "-o", "addr", "show") + Shell.run("ip", "-4", "route", "show", "table", "all");
         // No other test process has this number, so two that search at once begin at different subnets.
-        long start = FreePorts.row(1);
+        long start = FreePorts.allocateRange(1);
         for (long i = start; i < start + 256; i++) {
             String candidate = "10." + (128 + i / 256 % 100) + "." + i % 256 + ".";
             if (!used.contains(candidate)) {
@@ -183,12 +183,12 @@ final class NetworkNamespaces implements AutoCloseable {
     @Override
     public void close() {
         for (int node = 1; node <= nodes; node++) {
-            Shell.attempt("ip", "netns", "del", namespace(node));
+            Shell.runIgnoringStatus("ip", "netns", "del", namespace(node));
         }
-        Shell.attempt("ip", "netns", "del", lan());
+        Shell.runIgnoringStatus("ip", "netns", "del", lan());
         // Gone with its other end, a moment later; two of one name must never meet.
-        Shell.attempt("ip", "link", "del", name);
-        Shell.attempt("ip", "route", "del", "unreachable", subnet + "0/24", "metric", LAST_RESORT);
+        Shell.runIgnoringStatus("ip", "link", "del", name);
+        Shell.runIgnoringStatus("ip", "route", "del", "unreachable", subnet + "0/24", "metric", LAST_RESORT);
     }
 
     private static void removeLeftovers() {
@@ -196,8 +196,8 @@ final class NetworkNamespaces implements AutoCloseable {
             Matcher made = NAME.matcher(namespace);
             if (made.matches()
                     && ProcessHandle.of(Long.parseLong(made.group(1))).isEmpty()) {
-                ip("netns", "pids", namespace).lines().forEach(pid -> Shell.attempt("kill", "-KILL", pid));
-                Shell.attempt("ip", "netns", "del", namespace);
+                ip("netns", "pids", namespace).lines().forEach(pid -> Shell.runIgnoringStatus("kill", "-KILL", pid));
+                Shell.runIgnoringStatus("ip", "netns", "del", namespace);
             }
         });
     }

@@ -1,14 +1,14 @@
 package io.kvorum.nemesis;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.kvorum.check.Asked;
 import io.kvorum.check.Register;
+import io.kvorum.check.RegisterOperation;
+import io.kvorum.check.RegisterResult;
 import io.kvorum.check.Registers;
-import io.kvorum.check.Told;
 import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
 import io.kvorum.process.LocalNode;
-import io.kvorum.testing.NodeApi.Answer;
+import io.kvorum.testing.NodeApi.Response;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
@@ -32,50 +32,50 @@ final class RegisterClient {
     }
 
     /** Makes the call at any node, and notes its answer. */
-    Told make(Register.Call call, Random random) {
+    RegisterResult make(Register.Call call, Random random) {
         if (cluster.isClosing()) {
             throw new IllegalStateException("The cluster is being taken down");
         }
         LocalNode node = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
-        Asked asked = call.asked();
+        RegisterOperation operation = call.asked();
         // Once a majority has a promise, every plain request meets it.
         boolean reserved = call.register().isReserved();
         // A node that forwards the write repeats it when the replica falls silent.
         call.mayBeRepeated();
-        Answer answer = node.api()
+        Response response = node.api()
                 .call(
-                        method(asked),
-                        "/kv/" + call.register().key() + query(asked),
-                        condition(asked),
-                        asked.value() == null
+                        method(operation),
+                        "/kv/" + call.register().key() + query(operation),
+                        condition(operation),
+                        operation.value() == null
                                 ? null
-                                : JsonNodeFactory.instance.objectNode().put("value", asked.value()),
+                                : JsonNodeFactory.instance.objectNode().put("value", operation.value()),
                         Duration.ofMillis(cluster.settings().longestTimeoutMillis()));
-        Told told = told(asked, answer, reserved);
-        cluster.coverage().count("register " + asked.verb() + " " + told.outcome());
-        call.answered(told);
-        return told;
+        RegisterResult result = toResult(operation, response, reserved);
+        cluster.coverage().count("register " + operation.verb() + " " + result.outcome());
+        call.answered(result);
+        return result;
     }
 
-    private static String method(Asked asked) {
-        return switch (asked.verb()) {
+    private static String method(RegisterOperation operation) {
+        return switch (operation.verb()) {
             case READ -> "GET";
             case ADD -> "PATCH";
             case TAKE -> "DELETE";
             case KEEP -> "PUT";
-            default -> asked.verb().name();
+            default -> operation.verb().name();
         };
     }
 
-    private static String query(Asked asked) {
-        if (asked.verb() == Asked.Verb.ADD) {
-            return "?add=" + asked.amount() + "&max=" + asked.max() + "&ttl="
-                    + (asked.ttlMillis() > 0 ? asked.ttlMillis() + "ms" : "none");
+    private static String query(RegisterOperation operation) {
+        if (operation.verb() == RegisterOperation.Verb.ADD) {
+            return "?add=" + operation.amount() + "&max=" + operation.max() + "&ttl="
+                    + (operation.ttlMillis() > 0 ? operation.ttlMillis() + "ms" : "none");
         }
-        if (asked.ttlMillis() > 0) {
-            return "?ttl=" + asked.ttlMillis() + "ms";
+        if (operation.ttlMillis() > 0) {
+            return "?ttl=" + operation.ttlMillis() + "ms";
         }
-        return switch (asked.verb()) {
+        return switch (operation.verb()) {
             case READ -> "?r=linearizable";
             case PATCH -> "?ttl=none";
             case TAKE -> "?take=true";
@@ -84,42 +84,47 @@ final class RegisterClient {
         };
     }
 
-    private static Map<String, String> condition(Asked asked) {
-        if (asked.ifMatch() != null) {
-            return Map.of("If-Match", asked.ifMatch());
+    private static Map<String, String> condition(RegisterOperation operation) {
+        if (operation.ifMatch() != null) {
+            return Map.of("If-Match", operation.ifMatch());
         }
-        return asked.ifAbsent() ? Map.of("If-None-Match", "*") : Map.of();
+        return operation.ifAbsent() ? Map.of("If-None-Match", "*") : Map.of();
     }
 
-    private Told told(Asked asked, Answer answer, boolean reserved) {
-        if (asked.isRead() && (answer.status() == 200 || answer.status() == 404)) {
-            return asked.verb() == Asked.Verb.READ || reserved
-                    ? Told.read(answer.status() == 200 ? shown(answer) : null, answer.etag())
-                    : Told.NOTHING;
+    private RegisterResult toResult(RegisterOperation operation, Response response, boolean reserved) {
+        if (operation.isRead() && (response.status() == 200 || response.status() == 404)) {
+            return operation.verb() == RegisterOperation.Verb.READ || reserved
+                    ? RegisterResult.read(response.status() == 200 ? readResult(response) : null, response.etag())
+                    : RegisterResult.NOTHING;
         }
-        if (asked.verb() == Asked.Verb.TAKE && answer.status() == 404) {
-            return Told.ABSENT;
+        if (operation.verb() == RegisterOperation.Verb.TAKE && response.status() == 404) {
+            return RegisterResult.ABSENT;
         }
-        return switch (answer.status()) {
+        return switch (response.status()) {
             case 200 ->
-                Told.written(answer.etag(), Answers.timestamp(answer.body()), asked.isPlainWrite() && !reserved)
-                        .showing(shown(answer));
-            case 412 -> Told.conditionFailed(answer.etag()).showing(shown(answer));
-            case Answer.NOT_SENT -> Told.NOTHING;
-            case Answer.BROKEN, Answer.LATE, 504 -> Told.UNKNOWN;
-            default -> refused(asked, answer);
+                RegisterResult.written(
+                                response.etag(),
+                                Answers.timestamp(response.body()),
+                                operation.isPlainWrite() && !reserved)
+                        .showing(readResult(response));
+            case 412 -> RegisterResult.conditionFailed(response.etag()).showing(readResult(response));
+            case Response.NOT_SENT -> RegisterResult.NOTHING;
+            case Response.CONNECTION_LOST, Response.TIMED_OUT, 504 -> RegisterResult.UNKNOWN;
+            default -> refused(operation, response);
         };
     }
 
     /** The value in an answer, be it text or a number; null when there is none. */
-    private static String shown(Answer answer) {
-        return answer.body().path("value").asText(null);
+    private static String readResult(Response response) {
+        return response.body().path("value").asText(null);
     }
 
-    private Told refused(Asked asked, Answer answer) {
-        if (answer.status() != 503 || !(asked.isRead() || answer.outcome().equals("not_applied"))) {
-            cluster.history().broken(new Violation(Promise.NO_SURPRISE, asked + " was answered with " + answer.text()));
+    private RegisterResult refused(RegisterOperation operation, Response response) {
+        if (response.status() != 503
+                || !(operation.isRead() || response.outcome().equals("not_applied"))) {
+            cluster.history()
+                    .broken(new Violation(Promise.NO_SURPRISE, operation + " was answered with " + response.text()));
         }
-        return Told.NOTHING;
+        return RegisterResult.NOTHING;
     }
 }

@@ -112,7 +112,7 @@ class RollingUpgradeIT {
     private static void awaitLevel(LocalNode node, int level) {
         node.until(
                 "at level " + level,
-                () -> node.api().ask("/metrics").text().contains("\nkvorum_cluster_level " + level + ".0"));
+                () -> node.api().getPath("/metrics").text().contains("\nkvorum_cluster_level " + level + ".0"));
     }
 
     private static <T> T oneOf(T[] choices, Random random) {

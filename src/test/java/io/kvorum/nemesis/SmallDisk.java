@@ -31,7 +31,7 @@ final class SmallDisk implements AutoCloseable {
                 if (mount[0].startsWith(NAME)
                         && ProcessHandle.of(Long.parseLong(mount[0].substring(NAME.length())))
                                 .isEmpty()) {
-                    Shell.attempt("umount", mount[1]);
+                    Shell.runIgnoringStatus("umount", mount[1]);
                 }
             }
         } catch (IOException e) {
@@ -85,6 +85,6 @@ final class SmallDisk implements AutoCloseable {
 
     @Override
     public void close() {
-        Shell.attempt("umount", directory.toString());
+        Shell.runIgnoringStatus("umount", directory.toString());
     }
 }

@@ -9,7 +9,7 @@ import io.kvorum.access.Audit;
 import io.kvorum.access.Rights;
 import io.kvorum.testing.FreePorts;
 import io.kvorum.testing.Http;
-import io.kvorum.testing.Http.Answer;
+import io.kvorum.testing.Http.Response;
 import io.kvorum.testing.LoggedLines;
 import io.kvorum.testing.RawHttp;
 import io.kvorum.testing.TestAccounts;
@@ -53,7 +53,7 @@ class AccountNodesTest {
 
     private void start(String... more) {
         nodes.with(Stream.concat(Stream.of(accounts.setting()), Stream.of(more)).toArray(String[]::new))
-                .startUnmet("node1");
+                .startWithoutAwaitingPeers("node1");
     }
 
     private String url(String path) {
@@ -117,7 +117,7 @@ class AccountNodesTest {
                     .containsExactlyInAnyOrder("a::", "c::", "c:x", "d", "d::");
         }
         assertThat(listed(some, "delimiter=::&prefix=a::")).containsExactly("a::1", "a::2");
-        Answer counted = Http.get(url("/kv?delimiter=::&count=true"), AUTH, some);
+        Response counted = Http.get(url("/kv?delimiter=::&count=true"), AUTH, some);
         assertThat(counted.json().getInteger("count")).isEqualTo(5);
         assertThat(counted.header("X-Kvorum-Partial")).isEqualTo("true");
     }
@@ -128,7 +128,7 @@ class AccountNodesTest {
         start();
         put("other", "drop/1");
 
-        Answer answer = Http.post(url("/kv"), """
+        Response answer = Http.post(url("/kv"), """
     [{"key":"shop/1","value":"v"}, {"key":"other","value":"v"}, {"op":"get","key":"other"}, {"op":"delete","key":"other"},
      {"op":"patch","key":"other","ttl":"1ms"}, {"op":"patch","key":"drop/1","ttl":"1h","returnBody":true}, {"op":"get","key":"shop/1"}]
     """, AUTH, shop);
@@ -185,7 +185,7 @@ class AccountNodesTest {
                         Http.delete(url("/kv/drop/1?take=true"), AUTH, drop),
                         Http.patch(url("/kv/shop/1?add=1"), AUTH, drop),
                         Http.delete(url("/kv/shop/1?take=true"), AUTH, drop)))
-                .extracting(Answer::status)
+                .extracting(Response::status)
                 .containsOnly(403);
         assertThat(Http.patch(url("/kv/drop/1?ttl=1h"), AUTH, drop.replace("Bearer ", "bearer  "))
                         .body())
@@ -221,7 +221,7 @@ class AccountNodesTest {
         try (LoggedLines trail = LoggedLines.of(Audit.LOGGER);
                 LoggedLines requests = LoggedLines.of("kvorum.http")) {
             start("log.requests=all");
-            Answer wrong = Http.get(url("/kv/private"), AUTH, root + "x");
+            Response wrong = Http.get(url("/kv/private"), AUTH, root + "x");
             Http.post(url("/cluster/leave"), new JsonObject().put("id", "node7"), AUTH, root);
             nodes.stop("node1");
 
@@ -242,24 +242,24 @@ class AccountNodesTest {
     @Test
     void a_node_does_not_start_with_the_door_other_than_it_was_told() {
         assertThatThrownBy(() -> nodes.with("http.host=0.0.0.0", "access.refuseOpen=true")
-                        .startUnmet("node1"))
+                        .startWithoutAwaitingPeers("node1"))
                 .hasMessageContaining("kvorum token create");
         assertThatThrownBy(() -> start("http.host=0.0.0.0", "access.refuseOpen=true", "access.required=false"))
                 .hasMessageContaining("Remove access.required");
         assertThatThrownBy(() -> start("access.accountsFile=" + directory.resolve("missing")))
                 .hasMessageContaining("no such file");
         assertThatThrownBy(() -> start(
-                        "cluster.peers=node2=localhost:" + FreePorts.some(1).get(0)))
+                        "cluster.peers=node2=localhost:" + FreePorts.allocate(1).get(0)))
                 .hasMessageContaining("access.clusterSecretFile");
     }
 
     private void assertRefusesToOpen(String... settings) {
-        assertThatThrownBy(() -> nodes.with(settings).startUnmet("node1"))
+        assertThatThrownBy(() -> nodes.with(settings).startWithoutAwaitingPeers("node1"))
                 .hasMessageContainingAll("has required accounts", "access.required=false");
     }
 
     private void assertStartsOpen(String... settings) {
-        nodes.with(settings).startUnmet("node1");
+        nodes.with(settings).startWithoutAwaitingPeers("node1");
         assertThat(Http.put(url("/kv/k"), "v").status()).isEqualTo(200);
     }
 
@@ -311,7 +311,7 @@ class AccountNodesTest {
         start("access.required=false");
         nodes.stop("node1");
         assertThatThrownBy(() -> start(
-                        "cluster.peers=node2=localhost:" + FreePorts.some(1).get(0)))
+                        "cluster.peers=node2=localhost:" + FreePorts.allocate(1).get(0)))
                 .hasMessageContaining("access.clusterSecretFile");
 
         assertStartsOpen();

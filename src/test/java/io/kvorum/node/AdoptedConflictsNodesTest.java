@@ -19,7 +19,7 @@ class AdoptedConflictsNodesTest extends NodesTest {
     @Tag("medium")
     void node_without_the_setting_keeps_siblings_like_its_cluster_also_after_a_restart() {
         nodes.with(SETTINGS)
-                .withOwn(id -> id.equals("node1") ? List.of("conflicts=siblings") : List.of())
+                .withPerNode(id -> id.equals("node1") ? List.of("conflicts=siblings") : List.of())
                 .start(2);
         for (int i = 0; i < SIBLINGS; i++) {
             assertThat(Http.put(kv("node" + (1 + i % 2), "cart"), "x".repeat(1_000) + i)

@@ -27,7 +27,7 @@ class AttributesNodesTest extends NodesTest {
 
     /** A record as a later build may write it. */
     private static Record attributed(String key) {
-        return Versions.attributed(Versions.first(key, "node9@a", 1_000, "v"), "7");
+        return Versions.withUnknownAttributes(Versions.first(key, "node9@a", 1_000, "v"), "7");
     }
 
     /** Gives a node a record as if another one had sent it; refused until the node has heard that all others know its form. */
@@ -56,7 +56,7 @@ class AttributesNodesTest extends NodesTest {
         Record record = attributed("k");
         give("node1", record);
 
-        Http.Answer answer = Http.get(kv("node2", "k?r=all"));
+        Http.Response answer = Http.get(kv("node2", "k?r=all"));
 
         assertThat(answer.json().getString("value")).isEqualTo("v");
         assertThat(answer.body()).doesNotContain("unheardOf");

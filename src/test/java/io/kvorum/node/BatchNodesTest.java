@@ -18,7 +18,8 @@ class BatchNodesTest extends NodesTest {
     private static final int KEYS = 300;
 
     private List<JsonObject> batch(String node, JsonArray items) {
-        Http.Answer answer = Http.postText(nodes.url(node, "/kv"), items.encode(), "Content-Type", "application/json");
+        Http.Response answer =
+                Http.postText(nodes.url(node, "/kv"), items.encode(), "Content-Type", "application/json");
         assertThat(answer.status()).as(answer.body()).isEqualTo(200);
         return new JsonArray(answer.body()).stream().map(JsonObject.class::cast).toList();
     }
@@ -129,7 +130,7 @@ class BatchNodesTest extends NodesTest {
                 .allMatch(answer -> answer.getInteger("status") == 200);
         String listed = Http.get(nodes.url("node1", "/kv?values=true"), "Accept", "application/x-ndjson")
                 .body();
-        Http.Answer copied = Http.postText(
+        Http.Response copied = Http.postText(
                 nodes.url("node1", "/kv"),
                 listed.replace("\"key\":\"", "\"key\":\"copy:"),
                 "Content-Type",

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(VertxExtension.class)
 class ClusterStatusNodesTest extends NodesTest {
     private Map<String, JsonObject> statusAt(String node) {
-        Http.Answer answer = Http.get(nodes.url(node, "/cluster/status"));
+        Http.Response answer = Http.get(nodes.url(node, "/cluster/status"));
         assertThat(answer.status()).as(answer.body()).isEqualTo(200);
         Map<String, JsonObject> members = new LinkedHashMap<>();
         answer.json().getJsonArray("nodes").forEach(entry -> {

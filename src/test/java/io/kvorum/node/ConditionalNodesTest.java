@@ -1,7 +1,7 @@
 package io.kvorum.node;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.BatchOutcome;
@@ -65,11 +65,11 @@ class ConditionalNodesTest {
 
     @Test
     void every_node_answers_a_failed_condition_with_the_etag_and_context_that_stand() {
-        Http.Answer created = Http.put(nodes.url("node1", "/kv/taken"), "one", "If-None-Match", "*");
+        Http.Response created = Http.put(nodes.url("node1", "/kv/taken"), "one", "If-None-Match", "*");
         assertThat(created.header("ETag")).matches("\"node\\d@\\p{XDigit}{16}:\\d+\"");
         for (String node : ALL) {
             String url = nodes.url(node, "/kv/taken");
-            Http.Answer refused = Http.put(url, "two", "If-None-Match", "*");
+            Http.Response refused = Http.put(url, "two", "If-None-Match", "*");
             assertThat(refused.status()).isEqualTo(412);
             assertThat(refused.json().getString("outcome")).isEqualTo("not_applied");
             assertThat(refused.header("ETag"))
@@ -87,7 +87,7 @@ class ConditionalNodesTest {
         String url = nodes.url("node2", "/kv/mixed");
         assertThat(Http.put(url, "none", "If-Match", "*").status()).isEqualTo(412);
         String plain = Http.put(url, "one").header("ETag");
-        Http.Answer replaced = Http.put(url, "two", "If-Match", "\"other\", W/" + plain);
+        Http.Response replaced = Http.put(url, "two", "If-Match", "\"other\", W/" + plain);
         assertThat(replaced.status()).isEqualTo(200);
         String again = Http.put(url, "two").header("ETag");
         assertThat(Http.delete(url, "If-Match", replaced.header("ETag")).status())
@@ -122,7 +122,7 @@ class ConditionalNodesTest {
     }
 
     private static ConditionFailedException refused(Future<?> write) {
-        return failure(write, ConditionFailedException.class);
+        return awaitFailure(write, ConditionFailedException.class);
     }
 
     @ParameterizedTest
@@ -191,7 +191,7 @@ class ConditionalNodesTest {
             createToRemove(clients.get(i % 2 == 0 ? "bus" : "http"), "one-dead-" + i);
         }
         stop("node2");
-        Http.Answer alone = Timeouts.doubleUntil(
+        Http.Response alone = Timeouts.doubleUntil(
                 millis -> Http.put(nodes.url("node1", "/kv/alone?timeoutMs=" + millis), "v", "If-None-Match", "*"),
                 answer -> answer.status() != 504);
         assertThat(alone.status()).as(alone.body()).isEqualTo(503);

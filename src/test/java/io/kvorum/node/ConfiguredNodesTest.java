@@ -43,14 +43,14 @@ class ConfiguredNodesTest extends NodesTest {
         nodes.with("conflicts=siblings").start(3);
         Http.put(kv("node1", "cart"), "apple");
         Http.put(kv("node2", "cart"), "pear");
-        Http.Answer both = Http.get(kv("node3", "cart"));
+        Http.Response both = Http.get(kv("node3", "cart"));
         assertThat(both.status()).isEqualTo(300);
         assertThat(both.json().getJsonArray("siblings")).hasSize(2);
         String context = both.json().getString("context");
         assertThat(Http.put(kv("node3", "cart"), "apple, pear", "X-Kvorum-Context", context)
                         .status())
                 .isEqualTo(200);
-        Http.Answer one = Http.get(kv("node1", "cart"));
+        Http.Response one = Http.get(kv("node1", "cart"));
         assertThat(one.status()).isEqualTo(200);
         assertThat(one.json().getString("value")).isEqualTo("apple, pear");
     }

@@ -1,7 +1,7 @@
 package io.kvorum.node;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.AddOptions;
@@ -96,7 +96,7 @@ class CounterNodesTest {
         String expires = Http.patch(url("window?add=1&max=1&ttl=1h")).json().getString("expires");
 
         for (String node : ALL) {
-            Http.Answer refused = Http.patch(url(node, "window?add=1&max=1&ttl=1h"));
+            Http.Response refused = Http.patch(url(node, "window?add=1&max=1&ttl=1h"));
             assertThat(refused.status()).isEqualTo(412);
             assertThat(refused.json().getMap()).containsEntry("value", 1).containsEntry("expires", expires);
             assertThat(Long.parseLong(refused.header("Retry-After"))).isBetween(1L, HOUR.toSeconds());
@@ -111,7 +111,7 @@ class CounterNodesTest {
         AddResult first = await(client.add(key, 5, AddOptions.DEFAULT.ttl(HOUR)));
         AddResult second = await(client.add(key, -7, AddOptions.DEFAULT.ttl(HOUR.multipliedBy(9))));
         ConditionFailedException refused =
-                failure(client.add(key, -1, AddOptions.DEFAULT.min(-2)), ConditionFailedException.class);
+                awaitFailure(client.add(key, -1, AddOptions.DEFAULT.min(-2)), ConditionFailedException.class);
 
         assertThat(List.of(first.value(), second.value(), refused.value())).containsExactly(5L, -2L, -2L);
         assertThat(List.of(second.expires(), refused.expires())).containsOnly(first.expires());
@@ -150,7 +150,7 @@ class CounterNodesTest {
     void what_has_no_sum_stays_as_it_is(String stored, long amount, String code) {
         KvClient client = clients.get("http");
         await(client.put("no-sum", stored));
-        assertThat(failure(client.add("no-sum", amount), ConflictException.class)
+        assertThat(awaitFailure(client.add("no-sum", amount), ConflictException.class)
                         .codeText())
                 .isEqualTo(code);
         assertThat(await(client.get("no-sum")).text()).isEqualTo(stored);
@@ -190,7 +190,7 @@ class CounterNodesTest {
         for (Value value : List.of(new Value(new byte[] {-1, 0}, "image/png"), Value.json("{\"a\":1}"))) {
             Instant expires = await(client.put("kind", value, PutOptions.DEFAULT.ttl(HOUR)))
                     .expires();
-            failure(client.take("kind", DeleteOptions.DEFAULT.ifMatch("other:1")), ConditionFailedException.class);
+            awaitFailure(client.take("kind", DeleteOptions.DEFAULT.ifMatch("other:1")), ConditionFailedException.class);
 
             GetResult taken = await(client.take("kind"));
 

@@ -24,7 +24,7 @@ class DiskNodeTest {
     void a_node_keeps_its_keys_over_restarts_with_either_engine() {
         List<String> engines = List.of("memory", "disk", "disk", "memory");
         try (TestNodes nodes =
-                new TestNodes(directory).withLongTimeouts().withOwn(id -> List.of("storage.engine=" + engine))) {
+                new TestNodes(directory).withLongTimeouts().withPerNode(id -> List.of("storage.engine=" + engine))) {
             for (int incarnation = 0; incarnation < engines.size(); incarnation++) {
                 engine = engines.get(incarnation);
                 if (incarnation == 0) {
@@ -42,10 +42,10 @@ class DiskNodeTest {
                     assertThat(api.get("kept" + i).value()).isEqualTo("v" + i);
                     assertThat(api.get("deleted" + i).status()).isEqualTo(404);
                 }
-                assertThat(api.ask("/kv").text())
+                assertThat(api.getPath("/kv").text())
                         .contains("kept0", "kept" + incarnation)
                         .doesNotContain("deleted");
-                JsonNode storage = api.ask("/cluster/status").body().at("/nodes/0/storage");
+                JsonNode storage = api.getPath("/cluster/status").body().at("/nodes/0/storage");
                 assertThat(storage.path("engine").asText()).isEqualTo(engine);
                 assertThat(List.of("tableBytes", "recordBytes"))
                         .allMatch(figure -> (storage.path(figure).asLong() > 0) == engine.equals("disk"));

@@ -120,7 +120,7 @@ class DocumentNodesTest extends NodesTest {
                 .until(() -> Http.putJson(kv("node1", "k"), "{\"value\":1}").status() == 200);
         Http.put(kv("node1", "k"), "1");
         Http.putJson(kv("node1", "k"), "{\"value\":1}");
-        Http.Answer both = Http.get(kv("node1", "k"));
+        Http.Response both = Http.get(kv("node1", "k"));
         assertThat(both.status()).isEqualTo(300);
         assertThat(both.json().getJsonArray("siblings"))
                 .extracting(sibling -> ((JsonObject) sibling).getValue("value"))
@@ -132,7 +132,7 @@ class DocumentNodesTest extends NodesTest {
     void a_cluster_with_a_member_that_knows_no_documents_refuses_them_and_takes_text() {
         nodes.with("cluster.maxLevel=2").start(2);
         for (String body : List.of("{\"value\":{\"a\":1}}", "{\"value\":null}")) {
-            Http.Answer refused = Http.putJson(kv("node1", "k"), body);
+            Http.Response refused = Http.putJson(kv("node1", "k"), body);
             assertThat(refused.status()).isEqualTo(409);
             assertThat(refused.json().getString("code")).isEqualTo("level_not_reached");
             assertThat(refused.json().getString("outcome")).isEqualTo("not_applied");

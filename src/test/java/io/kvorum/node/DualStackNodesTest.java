@@ -53,7 +53,7 @@ class DualStackNodesTest {
                 List.of(InetAddress.getAllByName("localhost")).containsAll(List.of(InetAddress.getAllByName("::1"))),
                 "The test needs the line \"::1 localhost\" in the hosts file");
         authority = new TestAuthority(directory);
-        List<Integer> ports = FreePorts.some(3);
+        List<Integer> ports = FreePorts.allocate(3);
         String onIpv4 = "localhost:" + ports.get(0);
         String onIpv6 = "localhost:" + ports.get(1);
         String onBoth = "[::1]:" + ports.get(2);

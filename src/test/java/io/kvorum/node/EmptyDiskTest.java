@@ -16,7 +16,7 @@ class EmptyDiskTest extends NodesTest {
         assertThat(Http.put(kv("node1", "known?w=2"), "to both").status()).isEqualTo(200);
     }
 
-    private Http.Answer put(String node) {
+    private Http.Response put(String node) {
         return Http.put(kv(node, "k?w=1"), "v");
     }
 
@@ -27,7 +27,7 @@ class EmptyDiskTest extends NodesTest {
         Files.move(directory.resolve("node1"), directory.resolve("replaced"));
         nodes.start("node1");
 
-        Http.Answer refused = put("node1");
+        Http.Response refused = put("node1");
         assertThat(refused.status()).isEqualTo(503);
         assertThat(refused.json().getString("code")).isEqualTo("not_ready");
         assertThat(refused.json().getString("outcome")).isEqualTo("not_applied");

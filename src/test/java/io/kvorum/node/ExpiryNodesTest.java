@@ -34,13 +34,13 @@ class ExpiryNodesTest extends NodesTest {
         start(3);
         nodes.stop("node3");
         Instant before = Instant.now();
-        Http.Answer written = Http.put(kv("node1", "session?ttl=24h"), "v");
+        Http.Response written = Http.put(kv("node1", "session?ttl=24h"), "v");
         assertThat(written.status()).isEqualTo(200);
         String expires = written.json().getString("expires");
         assertThat(Instant.parse(expires))
                 .isBetween(before.plus(Duration.ofHours(23)), before.plus(Duration.ofHours(25)));
 
-        Http.Answer read = Http.get(kv("node2", "session"));
+        Http.Response read = Http.get(kv("node2", "session"));
         assertThat(read.json().getString("value")).isEqualTo("v");
         assertThat(read.json().getString("expires")).isEqualTo(expires);
         assertThat(read.header("X-Kvorum-Expires")).isEqualTo(expires);
@@ -56,7 +56,7 @@ class ExpiryNodesTest extends NodesTest {
     @Test
     void a_list_says_when_values_end_and_leaves_out_those_that_have() {
         start(3);
-        Http.Answer written = Http.put(kv("node1", "session?ttl=24h"), "v");
+        Http.Response written = Http.put(kv("node1", "session?ttl=24h"), "v");
         Http.put(kv("node1", "past?ttl=1ms"), "v");
         awaitAbsent("node1", "past");
         for (String query : new String[] {"/kv?after=first", "/kv?after=first&values=true"}) {
@@ -90,7 +90,7 @@ class ExpiryNodesTest extends NodesTest {
         nodes.stop("node3");
         JsonObject written = Http.put(kv("node1", "k?ttl=1h"), "v").json();
 
-        Http.Answer changed = Http.patch(kv("node2", "k?ttl=7d&returnBody=true"));
+        Http.Response changed = Http.patch(kv("node2", "k?ttl=7d&returnBody=true"));
         assertThat(changed.status()).as(changed.body()).isEqualTo(200);
         assertThat(changed.json().getString("value")).isEqualTo("v");
         assertThat(changed.json().getString("expires")).isGreaterThan(written.getString("expires"));
@@ -172,7 +172,7 @@ class ExpiryNodesTest extends NodesTest {
     @Test
     void a_cluster_with_a_member_that_knows_no_ends_refuses_them() {
         nodes.with("cluster.maxLevel=2").start("node1");
-        Http.Answer refused = Http.put(kv("node1", "k?ttl=1h"), "v");
+        Http.Response refused = Http.put(kv("node1", "k?ttl=1h"), "v");
         assertThat(refused.json().getString("code")).isEqualTo("level_not_reached");
         assertThat(Http.get(kv("node1", "k")).status()).isEqualTo(404);
     }

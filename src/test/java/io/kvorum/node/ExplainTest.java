@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class ExplainTest extends NodesTest {
     private JsonObject explain(String node) {
-        Http.Answer answer = Http.get(nodes.url(node, "/cluster/explain/colour"));
+        Http.Response answer = Http.get(nodes.url(node, "/cluster/explain/colour"));
         assertThat(answer.status()).as(answer.body()).isEqualTo(200);
         assertThat(answer.body().length()).isLessThan(10_000);
         return answer.json();
@@ -26,7 +26,7 @@ class ExplainTest extends NodesTest {
     @Tag("medium")
     void a_stale_replica_and_a_dead_one_are_shown_with_the_hint_that_another_node_keeps() {
         // No disk has so much free space, so node3 refuses the write and stays stale.
-        nodes.withOwn(id -> id.equals("node3") ? List.of("limits.diskReserveBytes=" + (1L << 40)) : List.of())
+        nodes.withPerNode(id -> id.equals("node3") ? List.of("limits.diskReserveBytes=" + (1L << 40)) : List.of())
                 .start(3);
         assertThat(Http.put(kv("node1", "colour"), "g".repeat(200_000)).status())
                 .isEqualTo(200);

@@ -44,7 +44,7 @@ class JoiningNodesTest {
     }
 
     private void startAlone(String id) {
-        nodes.startUnmet(id);
+        nodes.startWithoutAwaitingPeers(id);
         awaitVoters(id);
     }
 
@@ -59,12 +59,12 @@ class JoiningNodesTest {
                 .atMost(Duration.ofSeconds(30))
                 .until(() -> api("node1").get("key", "?r=3").status() == 200
                         && api("node1")
-                                .ask("/cluster/layout")
+                                .getPath("/cluster/layout")
                                 .body()
                                 .path("waiting")
                                 .isNull());
         assertThat(List.of("node2", "node3"))
-                .extracting(id -> api(id).held("key"))
+                .extracting(id -> api(id).localValue("key"))
                 .containsOnly("value");
     }
 
@@ -82,7 +82,7 @@ class JoiningNodesTest {
     @Test
     void a_lone_member_that_loses_its_voter_lists_while_a_node_waits_founds_others_that_this_one_follows()
             throws IOException {
-        Futures.await(nodes.joining("node2", "node1"));
+        Futures.await(nodes.joinAsync("node2", "node1"));
         awaitVoters("node2");
         nodes.stop("node1");
         Files.delete(directory.resolve("node1").resolve("voters.json"));

@@ -85,8 +85,7 @@ class LevelNodesTest extends NodesTest {
         // A node can be ready before it has heard the other's level.
         await().atMost(PATIENCE).untilAsserted(() -> assertRefused(bus.ask(read, PATIENCE.toMillis())));
         assertRefused(bus.ask(
-                new Write(WriteRequest.put("k", Value.text("v"), YoungOption.said(), deadline)),
-                PATIENCE.toMillis()));
+                new Write(WriteRequest.put("k", Value.text("v"), YoungOption.said(), deadline)), PATIENCE.toMillis()));
         assertThat(held("node1", "k")).isNull();
     }
 

@@ -38,7 +38,7 @@ class ListNodesTest extends NodesTest {
         return IntStream.range(0, count).mapToObj(ListNodesTest::key).toList();
     }
 
-    private Http.Answer list(String node, String query, String... headers) {
+    private Http.Response list(String node, String query, String... headers) {
         return Http.get(nodes.url(node, "/kv?" + query), headers);
     }
 
@@ -57,7 +57,7 @@ class ListNodesTest extends NodesTest {
             String query = "limit=" + limit + "&after=" + NodeApi.encode(next);
             // With one member away and another one that receives ranges some key may have too few replicas for a
             // moment.
-            Http.Answer answer =
+            Http.Response answer =
                     await().atMost(PATIENCE).until(() -> list(node, query), listing -> listing.status() != 503);
             assertThat(answer.status()).as(answer.body()).isEqualTo(200);
             listed.addAll(keysOf(answer.json()));
@@ -181,7 +181,7 @@ class ListNodesTest extends NodesTest {
     @Test
     void a_list_is_refused_until_all_members_know_lists() {
         nodes.with("cluster.maxLevel=2").start(1);
-        Http.Answer refused = list("node1", "");
+        Http.Response refused = list("node1", "");
         assertThat(refused.status()).isEqualTo(409);
         assertThat(refused.json().getString("code")).isEqualTo("level_not_reached");
     }

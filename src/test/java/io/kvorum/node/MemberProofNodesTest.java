@@ -71,7 +71,7 @@ class MemberProofNodesTest {
         return TestAccounts.write(directory.resolve(id), letters.replaceAll("(.)", "$1".repeat(32) + "\r\n"));
     }
 
-    private Http.Answer get(String id, String path) {
+    private Http.Response get(String id, String path) {
         return Http.get(nodes.url(id, path), AUTH, root);
     }
 
@@ -87,9 +87,9 @@ class MemberProofNodesTest {
     }
 
     private void startTwoWithKeys() {
-        as("node1", "a").startUnmet("node1");
+        as("node1", "a").startWithoutAwaitingPeers("node1");
         IntStream.range(0, KEYS).forEach(key -> Http.put(nodes.url("node1", "/kv/k" + key), "v", AUTH, root));
-        await(as("node2", "a").joining("node2", "node1"));
+        await(as("node2", "a").joinAsync("node2", "node1"));
         nodes.awaitMember("node2");
         eventually(() -> readsAll("node2"));
     }
@@ -126,10 +126,10 @@ class MemberProofNodesTest {
     void a_member_that_was_down_hears_of_a_new_one_from_that_one_alone() {
         startTwoWithKeys();
         nodes.stop("node1");
-        await(as("node3", "a").joining("node3", "node2"));
+        await(as("node3", "a").joinAsync("node3", "node2"));
         nodes.stop("node2");
 
-        as("node1", "a").startUnmet("node1");
+        as("node1", "a").startWithoutAwaitingPeers("node1");
 
         eventually(() -> get("node1", "/cluster/nodes").body().contains("node3"));
     }
@@ -162,7 +162,7 @@ class MemberProofNodesTest {
         accounts = new TestAccounts(directory.resolve("other.json"));
         accounts.bearer("another", "monitor");
 
-        as("node2", "a").startUnmet("node2");
+        as("node2", "a").startWithoutAwaitingPeers("node2");
 
         eventually(() -> digests().size() == 2 && !digests().contains(null));
     }
@@ -194,7 +194,7 @@ class MemberProofNodesTest {
         authority = new TestAuthority(directory.resolve("authority"));
         nodes.withLongTimeouts()
                 .with("quorum.n=2")
-                .withOwn(id -> authority.settings("optional", authority.node(id)))
+                .withPerNode(id -> authority.settings("optional", authority.node(id)))
                 .start(2);
 
         restartInTurn(id -> List.of());
@@ -205,7 +205,7 @@ class MemberProofNodesTest {
         List<String> ids = List.of("node1", "node2");
         for (String restarted : ids) {
             nodes.stop(restarted);
-            nodes.withOwn(settings).startUnmet(restarted);
+            nodes.withPerNode(settings).startWithoutAwaitingPeers(restarted);
             for (String id : ids) {
                 eventually(() -> Http.put(nodes.url(id, "/kv/" + id + "?w=all"), "v", AUTH, root)
                                 .status()

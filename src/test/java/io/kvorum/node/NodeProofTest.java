@@ -10,7 +10,7 @@ import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.testing.LoggedLines;
 import io.kvorum.testing.RawHttp;
-import io.kvorum.testing.RawHttp.Answer;
+import io.kvorum.testing.RawHttp.Response;
 import io.kvorum.testing.TestAccounts;
 import io.kvorum.testing.TestAuthority;
 import io.kvorum.testing.TestAuthority.Issued;
@@ -73,34 +73,34 @@ class NodeProofTest {
                 new Account(commonName, null, commonName, Rights.of(List.of("read:shop/")), expires, revoked, null));
     }
 
-    private Answer ask(Issued shown, String method, String target, String body, String... headers) {
+    private Response ask(Issued shown, String method, String target, String body, String... headers) {
         List<String> all = new ArrayList<>(List.of(headers));
         all.addAll(List.of("Content-Type", "application/json", InternalHeaders.CLUSTER, "kvorum"));
         all.addAll(List.of(InternalHeaders.LEVEL, new SpokenLevels(99, 99, 1, 1).toString()));
-        try (RawHttp http =
-                new RawHttp(nodes.node("node1").port(), authority.context(shown).getSocketFactory(), "127.0.0.1")) {
+        try (RawHttp http = new RawHttp(
+                nodes.node("node1").port(), authority.clientContext(shown).getSocketFactory(), "127.0.0.1")) {
             http.write(RawHttp.request(
                     method, target, body == null ? null : body.getBytes(UTF_8), all.toArray(String[]::new)));
             return http.read();
         }
     }
 
-    private Answer look(Issued shown) {
+    private Response look(Issued shown) {
         return ask(shown, "GET", "/internal/topology", null);
     }
 
-    private Answer lookAs(String id, Issued shown) {
+    private Response lookAs(String id, Issued shown) {
         return ask(shown, "GET", "/internal/topology", null, InternalHeaders.NODE, id);
     }
 
     private void assertNoNode(Issued shown, String id, int status, String reason) {
-        Answer look = look(shown);
+        Response look = look(shown);
         assertThat(look.text()).contains(reason);
         assertThat(List.of(
                         look,
                         ask(shown, "POST", "/cluster/join", "{\"id\":\"" + id + "\",\"address\":\"127.0.0.1:1\"}"),
                         ask(shown, "GET", "/internal/fetch/hr/pay", null)))
-                .map(Answer::status)
+                .map(Response::status)
                 .containsOnly(status);
     }
 
@@ -119,7 +119,7 @@ class NodeProofTest {
         account("revoked", null, true);
         account("expired", Instant.EPOCH, false);
         account("node1", null, false);
-        with(authority.node("node1")).startUnmet("node1");
+        with(authority.node("node1")).startWithoutAwaitingPeers("node1");
 
         assertThat(look(authority.node("node2")).status()).as("a new node").isEqualTo(200);
         assertNoNode(authority.node("till"), "till", 403, "former client account");
@@ -145,7 +145,7 @@ class NodeProofTest {
     @Tag("medium")
     void where_the_cluster_has_a_secret_no_certificate_alone_makes_a_new_node_and_refusals_name_their_cause() {
         Issued own = authority.node("node1");
-        with(own, secret()).startUnmet("node1");
+        with(own, secret()).startWithoutAwaitingPeers("node1");
 
         assertNoNode(authority.node("till"), "till", 401, "Set access.clusterSecretFile on the joining node");
         assertThat(look(own).status()).as("a member").isEqualTo(200);
@@ -163,7 +163,7 @@ class NodeProofTest {
         Issued shared = authority.node("all");
         TestAuthority clients = new TestAuthority(directory.resolve("clients"));
         with(shared, "tls.nodeCommonName=all", "tls.clientAuthoritiesFile=" + clients.file())
-                .startUnmet("node1");
+                .startWithoutAwaitingPeers("node1");
 
         assertThat(lookAs("node1", shared).status()).isEqualTo(200);
         assertThat(lookAs("node2", shared).status()).isEqualTo(200);
@@ -183,7 +183,7 @@ class NodeProofTest {
     void an_account_with_the_shared_name_keeps_new_nodes_out_but_no_member() {
         account("all", null, false);
         Issued shared = authority.node("all");
-        with(shared, "tls.nodeCommonName=all").startUnmet("node1");
+        with(shared, "tls.nodeCommonName=all").startWithoutAwaitingPeers("node1");
 
         assertThat(lookAs("node1", shared).status()).isEqualTo(200);
         assertThat(lookAs("node2", shared).text()).contains("former client account");
@@ -192,9 +192,9 @@ class NodeProofTest {
     @Tag("long")
     @Test
     void nodes_without_a_secret_may_share_the_certificate_that_the_setting_names() {
-        with(authority.node("all"), "tls.nodeCommonName=all").startUnmet("node1");
+        with(authority.node("all"), "tls.nodeCommonName=all").startWithoutAwaitingPeers("node1");
 
-        await(nodes.joining("node2", "node1"));
+        await(nodes.joinAsync("node2", "node1"));
 
         awaitWriteToBoth();
     }
@@ -202,8 +202,8 @@ class NodeProofTest {
     @Tag("long")
     @Test
     void a_new_node_joins_and_stays_when_an_account_gets_its_name() {
-        with(authority.node("node1")).startUnmet("node1");
-        await(with(authority.node("node2")).joining("node2", "node1"));
+        with(authority.node("node1")).startWithoutAwaitingPeers("node1");
+        await(with(authority.node("node2")).joinAsync("node2", "node1"));
         awaitWriteToBoth();
 
         try (LoggedLines log = LoggedLines.of("io.kvorum.http.guard.NodeProof")) {
@@ -221,9 +221,9 @@ class NodeProofTest {
     @ValueSource(booleans = {true, false})
     void nodes_with_a_secret_may_share_one_certificate(boolean hasClientAuth) {
         Issued shared = hasClientAuth ? authority.node("all") : authority.server("all", "*.kv.test");
-        with(shared, secret()).startUnmet("node1");
+        with(shared, secret()).startWithoutAwaitingPeers("node1");
 
-        await(nodes.joining("node2", "node1"));
+        await(nodes.joinAsync("node2", "node1"));
 
         awaitWriteToBoth();
         assertNoNode(hasClientAuth ? shared : null, "all", 401, "access.clusterSecretFile");
@@ -234,12 +234,12 @@ class NodeProofTest {
     void members_with_certificates_of_their_own_get_the_secret_one_by_one() {
         Issued second = authority.node("node2");
         Issued first = authority.node("node1");
-        with(first).startUnmet("node1");
-        await(with(second).joining("node2", "node1"));
+        with(first).startWithoutAwaitingPeers("node1");
+        await(with(second).joinAsync("node2", "node1"));
         nodes.awaitMember("node2");
 
         nodes.stop("node1");
-        with(first, secret()).startUnmet("node1");
+        with(first, secret()).startWithoutAwaitingPeers("node1");
 
         awaitWriteToBoth();
     }

@@ -27,8 +27,8 @@ import io.kvorum.replication.repair.HintedHandoff;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.ring.Placement;
-import io.kvorum.testing.ForgottenLevels;
 import io.kvorum.testing.ManualReplicas;
+import io.kvorum.testing.NoOpLevelPorts;
 import io.kvorum.testing.RecordedEvents;
 import io.kvorum.testing.RecordedTasks;
 import io.kvorum.testing.Rings;
@@ -64,7 +64,7 @@ class NodeThreadsTest {
             nodes.start(1);
             Node node = nodes.node("node1");
             Queue<Future<Void>> stops = new ConcurrentLinkedQueue<>();
-            Threads.together(8, number -> stops.add(node.stop()));
+            Threads.runConcurrently(8, number -> stops.add(node.stop()));
             Future<Void> first = stops.element();
             assertThat(stops).hasSize(8).allMatch(stop -> stop == first);
             await(first);
@@ -76,7 +76,7 @@ class NodeThreadsTest {
     void every_scrape_shows_a_number_while_members_come_and_go_and_records_wait() throws InterruptedException {
         Cluster cluster = new Cluster();
         AtomicBoolean done = new AtomicBoolean();
-        Threads.together(2, number -> {
+        Threads.runConcurrently(2, number -> {
             if (number == 0) {
                 for (int round = 0; round < ROUNDS; round++) {
                     cluster.change(round);
@@ -111,7 +111,7 @@ class NodeThreadsTest {
             Topology initial = Topology.initial(List.of(new Member("node0", "127.0.0.1:1")));
             SeededEntropy entropy = new SeededEntropy(1);
             ReadGate readGate = new ReadGate("node0");
-            membership = new Membership(initial, Rings.USUAL, 1, topology -> Future.succeededFuture());
+            membership = new Membership(initial, Rings.DEFAULT_QUORUM, 1, topology -> Future.succeededFuture());
             IncarnationMonitor incarnationMonitor = new IncarnationMonitor(
                     "node0",
                     initial,
@@ -127,7 +127,7 @@ class NodeThreadsTest {
                             "node0", "127.0.0.1:1", "kvorum", new Placement(3, 150), 1_000, 10, 10_000, () -> 1 << 20),
                     membership,
                     incarnationMonitor,
-                    ForgottenLevels.watch("node0", initial),
+                    NoOpLevelPorts.monitor("node0", initial),
                     time.clock(),
                     Runnable::run,
                     entropy);
@@ -154,7 +154,7 @@ class NodeThreadsTest {
                     peers,
                     peers::waiting,
                     membership,
-                    ForgottenLevels.watch("node0", initial),
+                    NoOpLevelPorts.monitor("node0", initial),
                     hintedHandoff,
                     antiEntropy);
         }

@@ -47,7 +47,7 @@ public abstract class NodesTest {
 
     /** The record of the key that the node has on its own disk; null when it has none. */
     String held(String node, String key) {
-        Http.Answer answer = Http.get(nodes.url(node, "/internal/fetch/" + key));
+        Http.Response answer = Http.get(nodes.url(node, "/internal/fetch/" + key));
         return answer.status() == 200 ? answer.body() : null;
     }
 
@@ -61,7 +61,7 @@ public abstract class NodesTest {
         return ids(Http.get(nodes.url("node1", "/cluster/owners/" + key)), "owners");
     }
 
-    private static List<String> ids(Http.Answer answer, String field) {
+    private static List<String> ids(Http.Response answer, String field) {
         return answer.json().getJsonArray(field).stream()
                 .map(member -> ((JsonObject) member).getString("id"))
                 .toList();

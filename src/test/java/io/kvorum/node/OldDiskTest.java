@@ -22,7 +22,7 @@ class OldDiskTest extends NodesTest {
 
     /** Writes a value by way of a node; returns the actor that it had for that. */
     private String actorOfPut(String node, String key) {
-        Http.Answer answer = Http.put(kv(node, key + "?w=2"), "v");
+        Http.Response answer = Http.put(kv(node, key + "?w=2"), "v");
         assertThat(answer.status()).isEqualTo(200);
         List<String> actors = answer.json().getJsonObject("clock").fieldNames().stream()
                 .filter(actor -> actor.startsWith(node + "@"))

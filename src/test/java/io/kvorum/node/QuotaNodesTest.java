@@ -17,7 +17,7 @@ import io.kvorum.recipe.KvLock;
 import io.kvorum.recipe.KvSessionStore;
 import io.kvorum.recipe.KvSharedData;
 import io.kvorum.testing.Http;
-import io.kvorum.testing.Http.Answer;
+import io.kvorum.testing.Http.Response;
 import io.kvorum.testing.TestNodes;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
@@ -129,7 +129,7 @@ class QuotaNodesTest extends CliTest {
                 .contains(FailureCode.QUOTA_EXCEEDED));
     }
 
-    private static void assertRefused(Answer answer) {
+    private static void assertRefused(Response answer) {
         assertThat(answer.status()).as(answer.body()).isEqualTo(507);
         assertThat(answer.json().getMap())
                 .containsEntry("code", "quota_exceeded")
@@ -211,8 +211,8 @@ class QuotaNodesTest extends CliTest {
         kv.add("full/counter", 9);
         String create = "/kv/full/created?" + id();
         String add = "/kv/full/added?add=1&" + id();
-        Answer created = Http.put(nodes.url("node1", create), "v", "If-None-Match", "*");
-        Answer added = Http.patch(nodes.url("node1", add));
+        Response created = Http.put(nodes.url("node1", create), "v", "If-None-Match", "*");
+        Response added = Http.patch(nodes.url("node1", add));
         kv.delete("full/created");
         kv.delete("full/added");
         // Tombstones are never refused, and fill every node beyond its limit.

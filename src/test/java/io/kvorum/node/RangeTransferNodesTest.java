@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("long")
 class RangeTransferNodesTest extends NodesTest {
-    private static final int KEYS = Coverage.deeper(40, 150);
+    private static final int KEYS = Coverage.byDepth(40, 150);
 
     private final AtomicBoolean reading = new AtomicBoolean(true);
 

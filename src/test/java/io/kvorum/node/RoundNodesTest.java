@@ -32,7 +32,7 @@ class RoundNodesTest {
         nodes.close();
     }
 
-    private static Http.Answer create(String id, String key, String value) {
+    private static Http.Response create(String id, String key, String value) {
         return Http.put(nodes.url(id, "/kv/" + key), value, "If-None-Match", "*");
     }
 

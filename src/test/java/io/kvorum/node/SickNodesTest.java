@@ -45,7 +45,7 @@ class SickNodesTest {
         nodes.close();
     }
 
-    private Http.Answer get(String node, String path) {
+    private Http.Response get(String node, String path) {
         return Http.get(nodes.url(node, path));
     }
 
@@ -122,7 +122,8 @@ class SickNodesTest {
     @Test
     @Tag("medium")
     void full_node_is_named_everywhere_and_leaves_the_load_balancer_only_while_the_others_are_healthy() {
-        nodes.withOwn(id -> id.equals("node1") ? List.of(FULL_DISK) : List.of()).start(3);
+        nodes.withPerNode(id -> id.equals("node1") ? List.of(FULL_DISK) : List.of())
+                .start(3);
         until(() -> get("node1", "/health/usable").body().contains("disk-full"));
         until(() -> get("node1", "/health/serving").status() == 200);
         until(() -> get("node3", "/health/usable").status() == 200);
@@ -140,7 +141,7 @@ class SickNodesTest {
                 .containsExactly(1, 0, 0);
 
         nodes.stop("node2");
-        nodes.withOwn(id -> List.of(FULL_DISK)).start("node2");
+        nodes.withPerNode(id -> List.of(FULL_DISK)).start("node2");
         until(() -> get("node3", "/cluster/status")
                 .json()
                 .getJsonArray("nodes")

@@ -32,7 +32,7 @@ class SingleNodeTest extends NodesTest {
 
     @Test
     void a_value_is_read_back_with_its_clock_and_evidence() {
-        Http.Answer written = Http.put(kv("hello"), "world");
+        Http.Response written = Http.put(kv("hello"), "world");
         assertThat(written.status()).isEqualTo(200);
         assertThat(written.json().getJsonObject("replicas").getInteger("acked")).isEqualTo(1);
 
@@ -44,7 +44,7 @@ class SingleNodeTest extends NodesTest {
 
     @Test
     void an_absent_key_is_a_problem_with_a_stable_code() {
-        Http.Answer answer = Http.get(kv("nothing"));
+        Http.Response answer = Http.get(kv("nothing"));
         assertThat(answer.status()).isEqualTo(404);
         assertThat(answer.header("content-type")).startsWith("application/problem+json");
         assertThat(answer.json().getString("code")).isEqualTo("not_found");
@@ -54,7 +54,7 @@ class SingleNodeTest extends NodesTest {
     void a_deleted_key_is_not_found_and_hands_out_the_context_of_its_tombstone() {
         Http.put(kv("gone"), "soon");
         assertThat(Http.delete(kv("gone")).status()).isEqualTo(200);
-        Http.Answer answer = Http.get(kv("gone"));
+        Http.Response answer = Http.get(kv("gone"));
         assertThat(answer.status()).isEqualTo(404);
         assertThat(answer.json().getString("context")).isNotEmpty();
     }
@@ -116,7 +116,7 @@ class SingleNodeTest extends NodesTest {
         long tomorrow = System.currentTimeMillis() + 86_400_000;
         ContextToken token =
                 new ContextToken(VectorClock.of(new Dot("node9@0123456789abcdef", 1)), HybridTimestamp.of(tomorrow, 0));
-        Http.Answer answer = Http.put(kv("k"), "v", "X-Kvorum-Context", token.encode("k"));
+        Http.Response answer = Http.put(kv("k"), "v", "X-Kvorum-Context", token.encode("k"));
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.json().getString("code")).isEqualTo("clock_skew");
         assertThat(Http.get(nodes.url("node1", "/metrics")).body()).contains("kvorum_clock_skew_refused_total 1.0");
@@ -144,7 +144,7 @@ class SingleNodeTest extends NodesTest {
 
     @Test
     void a_larger_quorum_than_n_is_refused_naming_both_numbers() {
-        Http.Answer answer = Http.put(kv("k?w=2"), "v");
+        Http.Response answer = Http.put(kv("k?w=2"), "v");
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.json().getString("detail")).contains("2").contains("1");
     }

@@ -95,7 +95,7 @@ class StorageVerticleTest {
     @Test
     void of_records_that_came_together_each_is_told_whether_the_disk_had_room_for_it() {
         write("first");
-        disk.limitTo(disk.used() + 1_000_000);
+        disk.setCapacity(disk.usedBytes() + 1_000_000);
         List<Record> records = List.of(
                 Versions.first("small", "node2@1", 1, "x"),
                 Versions.first("large", "node2@1", 2, "x".repeat(3_000_000)));
@@ -148,7 +148,7 @@ class StorageVerticleTest {
         assertThat(purge(false, value, first)).containsExactly(false, false);
         assertThat(purge(true, value, first, tombstone("deleted"))).containsExactly(false, false, true);
         assertThat(fetch(Long.MAX_VALUE, "k", "deleted"))
-                .doesNotContain(Found.PUT_OFF)
+                .doesNotContain(Found.OMITTED)
                 .last()
                 .isEqualTo(Found.NOTHING);
         assertThat(look("k", Long.MAX_VALUE).record()).isNotNull();
@@ -180,14 +180,18 @@ class StorageVerticleTest {
         List<Record> offered = List.of(
                 old,
                 Versions.first("young", "node9@1", now - KEEP_MILLIS / 2 + 1, "v"),
-                Versions.beside(old, Versions.first("old", "node8@1", now, "young")),
+                Versions.mergedAsSiblings(old, Versions.first("old", "node8@1", now, "young")),
                 Versions.first("deleted", "node9@1", now - KEEP_MILLIS, null));
 
         MergeResults results = await(bus.ask(new MergeOfDeparted(offered), TIMEOUT_MILLIS));
 
         assertThat(results.failures())
                 .extracting(failure -> failure.map(KvorumException::code))
-                .containsExactly(Optional.of(FailureCode.INVALID_REQUEST), Optional.empty(), Optional.of(FailureCode.INVALID_REQUEST), Optional.empty());
+                .containsExactly(
+                        Optional.of(FailureCode.INVALID_REQUEST),
+                        Optional.empty(),
+                        Optional.of(FailureCode.INVALID_REQUEST),
+                        Optional.empty());
         assertThat(fetch(Long.MAX_VALUE, "old")).containsExactly(Found.NOTHING);
     }
 
@@ -258,7 +262,7 @@ class StorageVerticleTest {
     void a_snapshot_that_does_not_fit_is_a_full_disk_and_no_bug() {
         write(WORTH_A_SNAPSHOT);
         // The log gives back the space that it holds for more.
-        disk.limitTo(written() + 10);
+        disk.setCapacity(written() + 10);
 
         assertThatThrownBy(this::takeSnapshot)
                 .isInstanceOfSatisfying(KvorumException.class, failure -> assertThat(failure.code())
@@ -272,9 +276,9 @@ class StorageVerticleTest {
         long length = whole.record().line().length;
 
         assertThat(fetch(2 * length, "k", "k", "k", "never"))
-                .containsExactly(whole, whole, Found.PUT_OFF, Found.NOTHING);
-        assertThat(fetch(2 * length - 1, "k", "k")).containsExactly(whole, Found.PUT_OFF);
-        assertThat(fetch(0, "never", "k", "k")).containsExactly(Found.NOTHING, whole, Found.PUT_OFF);
+                .containsExactly(whole, whole, Found.OMITTED, Found.NOTHING);
+        assertThat(fetch(2 * length - 1, "k", "k")).containsExactly(whole, Found.OMITTED);
+        assertThat(fetch(0, "never", "k", "k")).containsExactly(Found.NOTHING, whole, Found.OMITTED);
     }
 
     @Test
@@ -287,7 +291,7 @@ class StorageVerticleTest {
         assertThat(fetch(new Fetch(wanted, Long.MAX_VALUE))).containsExactly(Found.of(later.record()), Found.SAME);
         assertThat(fetch(new Fetch(List.of(wanted.get(1), wanted.get(1)), 0)))
                 .as("comparing takes time too")
-                .containsExactly(Found.SAME, Found.PUT_OFF);
+                .containsExactly(Found.SAME, Found.OMITTED);
         assertThat(fetch(new Fetch(List.of(new Wanted("never", look.digest())), Long.MAX_VALUE)))
                 .containsExactly(Found.NOTHING);
     }
@@ -297,7 +301,7 @@ class StorageVerticleTest {
         write("v".repeat(500));
         Looked look = look("k", Long.MAX_VALUE);
         long length = look.record().line().length;
-        assertThat(look.heldBack()).isZero();
+        assertThat(look.omittedBytes()).isZero();
         assertThat(look("k", length)).isEqualTo(look);
         assertThat(look("k", length - 1)).isEqualTo(new Looked(null, null, length));
         assertThat(look("never", 0)).isEqualTo(new Looked(null, null, 0));

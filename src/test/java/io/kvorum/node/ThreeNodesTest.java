@@ -25,7 +25,7 @@ class ThreeNodesTest extends NodesTest {
 
     @Test
     void what_one_node_took_every_node_answers() {
-        Http.Answer written = Http.put(kv("node1", "hello"), "world");
+        Http.Response written = Http.put(kv("node1", "hello"), "world");
         assertThat(written.status()).isEqualTo(200);
         JsonObject replicas = written.json().getJsonObject("replicas");
         assertThat(replicas.getInteger("n")).isEqualTo(3);
@@ -59,13 +59,13 @@ class ThreeNodesTest extends NodesTest {
         Http.put(kv("node1", "k"), "old");
         nodes.stop("node2");
         nodes.stop("node3");
-        Http.Answer first = Http.put(kv("node1", "k"), "new");
+        Http.Response first = Http.put(kv("node1", "k"), "new");
         assertThat(first.status()).isIn(503, 504);
-        Http.Answer read = Http.get(kv("node1", "k"));
+        Http.Response read = Http.get(kv("node1", "k"));
         assertThat(read.status()).isEqualTo(503);
         assertThat(read.json().getString("code")).isEqualTo("read_quorum_unavailable");
         // A write that comes when the peers are due for a probe finds them down only after it began.
-        Http.Answer second = await().atMost(PATIENCE)
+        Http.Response second = await().atMost(PATIENCE)
                 .until(() -> Http.put(kv("node1", "other"), "new"), answer -> answer.status() == 503);
         assertThat(second.json().getString("outcome")).isEqualTo("not_applied");
         assertThat(Http.get(kv("node1", "k?r=one")).json().getString("value")).isNotEmpty();
@@ -75,9 +75,9 @@ class ThreeNodesTest extends NodesTest {
     void a_node_that_starts_again_before_all_others_says_that_its_reads_wait_for_one_of_them() {
         Http.put(kv("node1", "k?w=all"), "v");
         List.of("node1", "node2", "node3").forEach(nodes::stop);
-        nodes.startUnmet("node1");
+        nodes.startWithoutAwaitingPeers("node1");
 
-        Http.Answer refused = Http.get(kv("node1", "k?r=one"));
+        Http.Response refused = Http.get(kv("node1", "k?r=one"));
         assertThat(refused.status()).isEqualTo(503);
         assertThat(refused.json().getString("detail"))
                 .contains("node1 has just started and cannot serve reads until other members verify");
@@ -114,7 +114,7 @@ class ThreeNodesTest extends NodesTest {
         Http.put(kv("node1", "k"), "v");
         nodes.stop("node1");
         nodes.stop("node2");
-        nodes.changePlaces("node1", "node2");
+        nodes.swapPorts("node1", "node2");
         nodes.start("node1");
         nodes.start("node2");
         for (String node : List.of("node1", "node2", "node3")) {
@@ -127,14 +127,14 @@ class ThreeNodesTest extends NodesTest {
         nodes.stop("node1");
         nodes.stop("node2");
         String oldPlaces = "node1=" + nodes.address("node1") + ",node2=" + nodes.address("node2");
-        nodes.changePlaces("node1", "node2");
+        nodes.swapPorts("node1", "node2");
         nodes.start("node1");
         nodes.start("node2");
         nodes.stop("node3");
         nodes.with("cluster.peers=" + oldPlaces).start("node3");
 
         for (String node : List.of("node1", "node2", "node3")) {
-            Http.Answer answer = Http.get(
+            Http.Response answer = Http.get(
                     nodes.url(node, "/internal/ping"),
                     "X-Kvorum-Node",
                     "node9",
@@ -193,7 +193,7 @@ class ThreeNodesTest extends NodesTest {
         nodes.stop("node4");
 
         nodes.with("cluster.peers=", "quorum.n=1");
-        assertThatThrownBy(() -> nodes.startUnmet("node4")).hasMessageContaining("start with --n 3");
+        assertThatThrownBy(() -> nodes.startWithoutAwaitingPeers("node4")).hasMessageContaining("start with --n 3");
 
         nodes.with("cluster.peers=").start("node4");
         assertThat(Http.get(nodes.url("node4", "/health"))
@@ -207,14 +207,14 @@ class ThreeNodesTest extends NodesTest {
     @Test
     void a_node_that_never_joined_waits_for_the_member_it_asks() {
         nodes.stop("node2");
-        Future<Node> joining = nodes.joining("node4", "node2");
+        Future<Node> joining = nodes.joinAsync("node4", "node2");
         await().atMost(PATIENCE)
                 .ignoreExceptions()
                 .until(() -> Http.get(nodes.url("node4", "/health/live")).status() == 200);
         assertThat(joining.isComplete()).isFalse();
         assertThat(members("node1")).doesNotContain("node4");
 
-        nodes.startUnmet("node2");
+        nodes.startWithoutAwaitingPeers("node2");
 
         Futures.await(joining);
         nodes.awaitMember("node4");
@@ -227,24 +227,24 @@ class ThreeNodesTest extends NodesTest {
         assertThat(Http.post(nodes.url("node1", "/cluster/join"), known).status())
                 .isEqualTo(200);
         JsonObject elsewhere = new JsonObject().put("id", "node2").put("address", "localhost:1");
-        Http.Answer conflict = Http.post(nodes.url("node1", "/cluster/join"), elsewhere);
+        Http.Response conflict = Http.post(nodes.url("node1", "/cluster/join"), elsewhere);
         assertThat(conflict.status()).isEqualTo(409);
         assertThat(conflict.json().getString("code")).isEqualTo("member_conflict");
     }
 
     @Test
     void a_member_that_leaves_is_gone_for_all_and_an_unknown_one_is_not_found() {
-        Http.Answer left = Http.post(nodes.url("node1", "/cluster/leave"), new JsonObject().put("id", "node3"));
+        Http.Response left = Http.post(nodes.url("node1", "/cluster/leave"), new JsonObject().put("id", "node3"));
         assertThat(left.status()).isEqualTo(200);
         await().atMost(PATIENCE).until(() -> members("node2").equals(List.of("node1", "node2")));
-        Http.Answer unknown = Http.post(nodes.url("node1", "/cluster/leave"), new JsonObject().put("id", "node9"));
+        Http.Response unknown = Http.post(nodes.url("node1", "/cluster/leave"), new JsonObject().put("id", "node9"));
         assertThat(unknown.status()).isEqualTo(404);
         assertThat(unknown.json().getString("code")).isEqualTo("unknown_member");
     }
 
     /** The actor under which the node writes a key that nobody wrote before. */
     private String actorOfPut(String node, String key) {
-        Http.Answer answer = Http.put(kv(node, key), "v");
+        Http.Response answer = Http.put(kv(node, key), "v");
         assertThat(answer.status()).isEqualTo(200);
         Set<String> actors = answer.json().getJsonObject("clock").fieldNames();
         assertThat(actors).hasSize(1);
@@ -273,7 +273,7 @@ class ThreeNodesTest extends NodesTest {
         nodes.join("node4", "node1");
         await().atMost(PATIENCE).until(() -> members("node3").size() == 4);
         String key = keyNotOwnedBy("node4");
-        Http.Answer written = Http.put(kv("node4", key), "forwarded");
+        Http.Response written = Http.put(kv("node4", key), "forwarded");
         assertThat(written.status()).isEqualTo(200);
         assertThat(written.json().getJsonObject("clock").fieldNames()).noneMatch(actor -> actor.startsWith("node4@"));
         assertThat(Http.get(kv("node4", key)).json().getString("value")).isEqualTo("forwarded");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.access.Rights;
 import io.kvorum.testing.Http;
-import io.kvorum.testing.Http.Answer;
+import io.kvorum.testing.Http.Response;
 import io.kvorum.testing.TestAccounts;
 import io.kvorum.testing.TestNodes;
 import io.vertx.core.json.JsonObject;
@@ -31,7 +31,7 @@ class WriteIdNodesTest {
         shop = accounts.bearer("shop", null, Rights.ALL);
         billing = accounts.bearer("billing", null, Rights.ALL);
         nodes = new TestNodes(directory.resolve("data")).withLongTimeouts();
-        nodes.with(accounts.setting()).startUnmet("node1");
+        nodes.with(accounts.setting()).startWithoutAwaitingPeers("node1");
     }
 
     @AfterAll
@@ -43,7 +43,7 @@ class WriteIdNodesTest {
         return "id=" + System.currentTimeMillis() + "-" + UUID.randomUUID();
     }
 
-    private static Answer send(String account, String method, String target) {
+    private static Response send(String account, String method, String target) {
         String url = nodes.url("node1", target);
         return switch (method) {
             case "PATCH" -> Http.patch(url, AUTH, account);
@@ -55,7 +55,7 @@ class WriteIdNodesTest {
     @Test
     void a_repeat_gets_the_same_response_and_a_different_write_is_refused() {
         String id = id();
-        Answer first = send(shop, "PATCH", "/kv/visits?add=1&ttl=1h&" + id);
+        Response first = send(shop, "PATCH", "/kv/visits?add=1&ttl=1h&" + id);
 
         assertThat(first.json().getInteger("value")).isOne();
         assertThat(send(shop, "PATCH", "/kv/visits?add=1&ttl=1h&" + id).body()).isEqualTo(first.body());
@@ -101,7 +101,7 @@ class WriteIdNodesTest {
             POST   | /kv?id=1763846033123-all                 | 400 | each item
             """)
     void an_unusable_id_is_explained(String method, String target, int status, String detail) {
-        Answer answer = send(shop, method, target);
+        Response answer = send(shop, method, target);
 
         assertThat(answer.status()).isEqualTo(status);
         assertThat(answer.json().getString("detail")).contains(detail);

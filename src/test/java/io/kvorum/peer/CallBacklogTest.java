@@ -77,7 +77,7 @@ class CallBacklogTest {
         PeerBatcher<String, Void> frozen = peer(false);
         fill(frozen);
 
-        assertThat(ReplicaFailures.isForLater(submit(frozen).cause())).isTrue();
+        assertThat(ReplicaFailures.needsHint(submit(frozen).cause())).isTrue();
     }
 
     @Test

@@ -12,8 +12,8 @@ import io.kvorum.replication.members.LevelMonitor;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.ring.Placement;
-import io.kvorum.testing.ForgottenIncarnations;
-import io.kvorum.testing.ForgottenLevels;
+import io.kvorum.testing.NoOpIncarnationStore;
+import io.kvorum.testing.NoOpLevelPorts;
 import io.kvorum.testing.Rings;
 import io.kvorum.testing.SeededEntropy;
 import io.kvorum.testing.Versions;
@@ -38,17 +38,17 @@ class FrontLinksTest {
     private final SeededEntropy entropy = new SeededEntropy(1);
     private final Topology own = Topology.initial(List.of(SELF, OTHER));
     private Future<Void> saving = Future.succeededFuture();
-    private final Membership membership = new Membership(own, Rings.USUAL, 8, saved -> saving);
+    private final Membership membership = new Membership(own, Rings.DEFAULT_QUORUM, 8, saved -> saving);
     private final IncarnationMonitor incarnationMonitor = new IncarnationMonitor(
             SELF.id(),
             own,
             Incarnations.of(Incarnation.first(entropy)),
-            Rings.USUAL,
-            new ForgottenIncarnations(),
+            Rings.DEFAULT_QUORUM,
+            new NoOpIncarnationStore(),
             entropy,
             new ReadGate(SELF.id()),
             known -> {});
-    private final LevelMonitor levels = ForgottenLevels.watch(SELF.id(), own);
+    private final LevelMonitor levels = NoOpLevelPorts.monitor(SELF.id(), own);
     private final Peers peers = new Peers(
             this::answered,
             new PeerSettings(
@@ -82,9 +82,9 @@ class FrontLinksTest {
         }
 
         @Override
-        public Future<Void> learnt(String address, Wire.Reply reply) {
+        public Future<Void> awaitTopology(String address, Wire.Reply reply) {
             Promise<Void> answer = Promise.promise();
-            home.scheduler().after(0, () -> peers.learnt(address, reply)
+            home.scheduler().after(0, () -> peers.awaitTopology(address, reply)
                     .onComplete(done -> front.scheduler().after(0, () -> answer.handle(done))));
             return answer.future();
         }
@@ -115,7 +115,7 @@ class FrontLinksTest {
     }
 
     private Future<Void> store() {
-        return replicas.store(OTHER.id(), Versions.first("k", "node1@1", 1, "v"), home.nanosIn(1_000));
+        return replicas.store(OTHER.id(), Versions.first("k", "node1@1", 1, "v"), home.deadlineAfter(1_000));
     }
 
     private void runBothLoops() {
@@ -134,7 +134,7 @@ class FrontLinksTest {
     @Test
     void an_answer_without_news_does_not_wait_for_the_home_loop() {
         assertThat(store().succeeded()).isTrue();
-        assertThat(home.timers()).isZero();
+        assertThat(home.pendingTimers()).isZero();
     }
 
     @Test

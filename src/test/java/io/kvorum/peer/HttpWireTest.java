@@ -1,7 +1,7 @@
 package io.kvorum.peer;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.protocol.InternalHeaders;
@@ -124,7 +124,7 @@ class HttpWireTest {
     private Throwable failureAfter(String held, String next) {
         call(held, PATIENCE);
         await(this.held.future());
-        return failure(call(next, 1), Throwable.class);
+        return awaitFailure(call(next, 1), Throwable.class);
     }
 
     @ParameterizedTest
@@ -173,7 +173,7 @@ class HttpWireTest {
     @Test
     @NeedsLoopbackAliases
     void discovery_that_finds_nobody_has_certainly_sent_nothing() {
-        failure(call("127.0.0.9", TOPOLOGY, PATIENCE), ConnectException.class);
+        awaitFailure(call("127.0.0.9", TOPOLOGY, PATIENCE), ConnectException.class);
     }
 
     @ParameterizedTest
@@ -211,7 +211,7 @@ class HttpWireTest {
     void a_peer_is_found_by_ipv4_or_ipv6_in_either_order(String host, String listensOn) {
         peer = await(vertx.createHttpServer()
                 .requestHandler(peer.requestHandler())
-                .listen(FreePorts.some(1).get(0), listensOn));
+                .listen(FreePorts.allocate(1).get(0), listensOn));
 
         assertThat(await(call(host, TOPOLOGY, PATIENCE)).body().toString()).startsWith(host);
         assertThat(await(call(host, PING, PATIENCE)).body().toString()).startsWith(host);
@@ -224,7 +224,7 @@ class HttpWireTest {
                 .requestHandler(request -> request.connection().close())
                 .listen(peer.actualPort(), "127.0.0.7"));
 
-        failure(call("service.example", PING, PATIENCE), Throwable.class);
+        awaitFailure(call("service.example", PING, PATIENCE), Throwable.class);
 
         assertThat(await(call("service.example", PING, PATIENCE)).status()).isEqualTo(200);
     }
@@ -248,7 +248,7 @@ class HttpWireTest {
             Buffer body = Buffer.buffer(new byte[length]);
             Future<Wire.Reply> reply = call(new Wire.Call("POST", address, SILENT, Map.of(), null, body, 500));
             try (Socket accepted = frozen.accept()) {
-                failure(reply, Throwable.class);
+                awaitFailure(reply, Throwable.class);
 
                 assertThat(accepted.getInputStream().transferTo(OutputStream.nullOutputStream()))
                         .isLessThan(length);

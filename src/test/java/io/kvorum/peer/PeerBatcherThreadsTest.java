@@ -48,7 +48,7 @@ class PeerBatcherThreadsTest {
     @Test
     void a_scrape_sees_only_lengths_that_the_queue_had() throws InterruptedException {
         AtomicBoolean done = new AtomicBoolean();
-        Threads.together(2, number -> {
+        Threads.runConcurrently(2, number -> {
             if (number == 0) {
                 for (int round = 0; round < ROUNDS; round++) {
                     submit();
@@ -71,7 +71,7 @@ class PeerBatcherThreadsTest {
     void what_waits_is_seen_by_other_threads() throws InterruptedException {
         submit();
         submit();
-        Threads.requireSeen(
+        Threads.assertVisible(
                 () -> {
                     while (batcher.waiting() == 0) {}
                 },

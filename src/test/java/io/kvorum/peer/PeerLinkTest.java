@@ -15,14 +15,14 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.protocol.FetchCodec;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.PeerCalls;
-import io.kvorum.replication.Replicas.Held;
+import io.kvorum.replication.Replicas.DigestedRecord;
 import io.kvorum.request.ProblemJson;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.ring.Placement;
-import io.kvorum.testing.ForgottenLevels;
 import io.kvorum.testing.LoggedLines;
 import io.kvorum.testing.ManualClock;
+import io.kvorum.testing.NoOpLevelPorts;
 import io.kvorum.testing.ProxyReply;
 import io.kvorum.testing.Requests;
 import io.kvorum.testing.SeededEntropy;
@@ -73,7 +73,7 @@ class PeerLinkTest {
                 settings,
                 () -> topology,
                 () -> incarnations,
-                () -> ForgottenLevels.first("node1"),
+                () -> NoOpLevelPorts.levelOne("node1"),
                 entropy,
                 (address, seen) -> observed.add(seen));
         Peer peer = new Peer(
@@ -115,10 +115,10 @@ class PeerLinkTest {
     @Test
     void a_record_that_the_peer_put_off_is_asked_for_again() {
         Record record = Versions.first("a", "node2@1", 1, "v");
-        Held held = new Held(record, new RecordDigest(1, 2));
+        DigestedRecord held = new DigestedRecord(record, new RecordDigest(1, 2));
         Future<Record> fetched = link.fetch("a", held, clock.nanoTime() + FAR);
         answer(Buffer.buffer(
-                FetchCodec.encodeAnswer(List.of(Found.PUT_OFF), Map.of()).get(0)));
+                FetchCodec.encodeResponse(List.of(Found.OMITTED), Map.of()).get(0)));
         assertThat(fetched.isComplete()).isFalse();
         assertThat(calls.get(1).body())
                 .as("with what this node holds")
@@ -180,7 +180,7 @@ class PeerLinkTest {
     @Test
     void a_timeout_counts_against_a_peer_that_answers_but_is_sick() {
         link.store(Versions.first("a", "node1@1", 1, "x"), clock.nanoTime() + FAR);
-        link.peer().answered(Sickness.DISK_HUNG.wireName());
+        link.peer().responded(Sickness.DISK_HUNG.wireName());
         replies.remove().fail(new TimeoutException("1000 ms"));
         assertThat(link.reachable()).isFalse();
     }
@@ -255,7 +255,7 @@ class PeerLinkTest {
         Runnable answers = () -> replies.remove().complete(ProxyReply.NO_UPSTREAM);
         store();
         answers.run();
-        link.peer().leaveToPings();
+        link.peer().restrictToPings();
 
         assertWritesFailDefinitelyUntilAPingIsAnswered(answers);
     }
@@ -306,7 +306,7 @@ class PeerLinkTest {
 
     private void pingFails() {
         clock.advanceMillis(10);
-        link.ask(PeerCalls.PING, null, 1_000);
+        link.request(PeerCalls.PING, null, 1_000);
         replies.remove().fail(new ConnectException("refused"));
     }
 
@@ -336,7 +336,7 @@ class PeerLinkTest {
         try (LoggedLines lines = LoggedLines.of(PeerLog.class.getName())) {
             pingFails();
             clock.advanceMillis(10);
-            link.ask(PeerCalls.PING, null, 1_000);
+            link.request(PeerCalls.PING, null, 1_000);
             answer(Buffer.buffer());
             pingFails();
             assertThat(lines.all())

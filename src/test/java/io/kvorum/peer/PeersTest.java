@@ -19,9 +19,9 @@ import io.kvorum.replication.transfer.TransferRequest;
 import io.kvorum.replication.transfer.TransferScan;
 import io.kvorum.request.ProblemJson;
 import io.kvorum.ring.Placement;
-import io.kvorum.testing.ForgottenIncarnations;
-import io.kvorum.testing.ForgottenLevels;
 import io.kvorum.testing.ManualClock;
+import io.kvorum.testing.NoOpIncarnationStore;
+import io.kvorum.testing.NoOpLevelPorts;
 import io.kvorum.testing.Rings;
 import io.kvorum.testing.SeededEntropy;
 import io.kvorum.testing.Topologies;
@@ -50,7 +50,7 @@ class PeersTest {
     /** What saving a member list comes to. */
     private Future<Void> saving = Future.succeededFuture();
 
-    private final Membership membership = new Membership(own, Rings.USUAL, 8, saved -> saving);
+    private final Membership membership = new Membership(own, Rings.DEFAULT_QUORUM, 8, saved -> saving);
     /** What the source goes by. */
     private Topology theirs = own;
     /** Who answers at its address. */
@@ -119,8 +119,8 @@ class PeersTest {
                 SELF.id(),
                 own,
                 incarnations,
-                Rings.USUAL,
-                new ForgottenIncarnations(),
+                Rings.DEFAULT_QUORUM,
+                new NoOpIncarnationStore(),
                 entropy,
                 new ReadGate(SELF.id()),
                 known -> {});
@@ -131,7 +131,7 @@ class PeersTest {
                 settings,
                 membership,
                 watch,
-                ForgottenLevels.watch(SELF.id(), own),
+                NoOpLevelPorts.monitor(SELF.id(), own),
                 clock,
                 Runnable::run,
                 entropy);
@@ -194,7 +194,7 @@ class PeersTest {
         answering = node3.id();
 
         PeerLink link = peers().link(SOURCE.id()).orElseThrow();
-        assertThat(link.ask(PeerCalls.PING, null, 1_000).failed()).isTrue();
+        assertThat(link.request(PeerCalls.PING, null, 1_000).failed()).isTrue();
 
         assertThat(exchangedAt).containsExactly(SOURCE.address() + " for node3");
         assertThat(membership.topology()).isEqualTo(theirs);
@@ -224,7 +224,7 @@ class PeersTest {
 
     @Test
     void a_later_layout_is_learned_from_a_caller_whose_epoch_is_lower() {
-        theirs = Topologies.wanting(own, LayoutChange.NONE);
+        theirs = Topologies.withRequestedChange(own, LayoutChange.NONE);
         membership.learn(newer.leave("node3"));
 
         peers().catchUp(theirs.epoch(), theirs.digest(), SOURCE.address());
@@ -242,7 +242,7 @@ class PeersTest {
                 .toList();
 
         List<Future<Void>> learnt = answers.stream()
-                .map(answer -> peers.learnt(SOURCE.address(), answer))
+                .map(answer -> peers.awaitTopology(SOURCE.address(), answer))
                 .toList();
         for (int i = 0; i < heldExchanges.size(); i++) {
             heldExchanges.get(i).complete(answers.get(i));

@@ -122,7 +122,7 @@ class TlsDialerTest {
     }
 
     private void assertUnsent(Future<String> call, String... words) {
-        assertThat(Futures.failure(call, ConnectException.class)).hasMessageContainingAll(words);
+        assertThat(Futures.awaitFailure(call, ConnectException.class)).hasMessageContainingAll(words);
         assertThat(peer.requests).hasValue(0);
     }
 
@@ -206,7 +206,7 @@ class TlsDialerTest {
     @Test
     void required_is_never_plain() {
         start("required", authority.node("node2"));
-        peer.turn(TlsMode.OFF);
+        peer.setMode(TlsMode.OFF);
 
         assertUnsent(call(), "does not speak TLS");
     }
@@ -214,7 +214,7 @@ class TlsDialerTest {
     @Test
     void optional_follows_the_peer_through_its_modes() {
         start("optional", authority.node("node2"));
-        peer.turn(TlsMode.OFF);
+        peer.setMode(TlsMode.OFF);
         assertThat(await(call())).isEqualTo("plain");
 
         restartPeer(TlsMode.OPTIONAL);
@@ -223,15 +223,15 @@ class TlsDialerTest {
         restartPeer(TlsMode.OFF);
         assertThat(await(call())).isEqualTo("plain");
 
-        peer.turn(TlsMode.REQUIRED);
+        peer.setMode(TlsMode.REQUIRED);
         assertThat(await(call()))
                 .as("although the plain connection is still open")
                 .isEqualTo("node node1");
     }
 
     private void restartPeer(TlsMode mode) {
-        peer.turn(mode);
-        peer.hangUp();
+        peer.setMode(mode);
+        peer.closeConnections();
         Awaitility.await().pollInterval(Duration.ofMillis(5)).until(() -> !latest.isRegistered());
     }
 

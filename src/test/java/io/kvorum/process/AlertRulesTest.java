@@ -33,9 +33,9 @@ class AlertRulesTest {
     @Test
     @Tag("long")
     void each_alarm_sounds_for_its_trouble_and_for_nothing_else() throws Exception {
-        Program.Ended checked = Program.run("promtool", "check", "rules", "deploy/alerts.yml");
+        Program.Result checked = Program.run("promtool", "check", "rules", "deploy/alerts.yml");
         assertThat(checked.status()).as(checked.output()).isZero();
-        Program.Ended tested = Program.run("promtool", "test", "rules", "deploy/alerts.test.yml");
+        Program.Result tested = Program.run("promtool", "test", "rules", "deploy/alerts.test.yml");
         assertThat(tested.status()).as(tested.output()).isZero();
     }
 
@@ -67,7 +67,7 @@ class AlertRulesTest {
         Map<String, Object> test = Map.of("interval", "1m", "input_series", series, "promql_expr_test", panels);
         new ObjectMapper().writeValue(file.toFile(), Map.of("tests", List.of(test)));
 
-        Program.Ended tested = Program.run("promtool", "test", "rules", file.toString());
+        Program.Result tested = Program.run("promtool", "test", "rules", file.toString());
 
         assertThat(tested.status()).as(tested.output()).isZero();
     }
@@ -107,7 +107,7 @@ class AlertRulesTest {
         new ObjectMapper()
                 .writeValue(file.toFile(), Map.of("groups", List.of(Map.of("name", "dashboard", "rules", rules))));
 
-        Program.Ended checked = Program.run("promtool", "check", "rules", "--lint=none", file.toString());
+        Program.Result checked = Program.run("promtool", "check", "rules", "--lint=none", file.toString());
 
         assertThat(rules).isNotEmpty();
         assertThat(checked.status()).as(checked.output()).isZero();

@@ -57,13 +57,13 @@ final class ApplicationLoad implements AutoCloseable {
                         }
                     });
         }
-        load.repeat(THINK_TIME, this::writeAndRead);
-        load.repeat(THINK_TIME, this::replace);
+        load.startWorker(THINK_TIME, this::writeAndRead);
+        load.startWorker(THINK_TIME, this::replace);
         // Two threads, so that adds also contend.
-        load.repeat(THINK_TIME, this::add);
-        load.repeat(THINK_TIME, this::add);
-        load.repeat(THINK_TIME, this::wakeLongPoll);
-        load.repeat(THINK_TIME, this::changeAndListItems);
+        load.startWorker(THINK_TIME, this::add);
+        load.startWorker(THINK_TIME, this::add);
+        load.startWorker(THINK_TIME, this::wakeLongPoll);
+        load.startWorker(THINK_TIME, this::changeAndListItems);
     }
 
     private void follow(WatchEvent event) {
@@ -130,7 +130,7 @@ final class ApplicationLoad implements AutoCloseable {
 
     /** Waits until each thread has been through its keys once more; fails if any call has failed so far. */
     void awaitProgress() {
-        load.awaitTurnsOfEach(KEYS + 1);
+        load.awaitIterationsPerWorker(KEYS + 1);
     }
 
     void assertNothingFailed() {
@@ -154,7 +154,7 @@ final class ApplicationLoad implements AutoCloseable {
             assertThat(polls.get(key).join().text()).isEqualTo("last");
         }
         assertNothingFailed();
-        System.out.println(load.turns() + " turns, with no call failed and no write lost");
+        System.out.println(load.iterations() + " turns, with no call failed and no write lost");
     }
 
     @Override

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.kvorum.testing.MadeCertificates;
+import io.kvorum.testing.GeneratedCertificates;
 import io.kvorum.testing.NeedsPosix;
 import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.Program;
@@ -45,13 +45,13 @@ class ChangeOverIT {
     /** The nodes as clients call them now. */
     private List<NodeApi> called;
 
-    private MadeCertificates certificates;
+    private GeneratedCertificates certificates;
     private SteadyClients clients;
     private OperatorShell shell;
 
     @BeforeAll
     static void needPrograms() {
-        MadeCertificates.assumeOpenSsl();
+        GeneratedCertificates.assumeOpenSsl();
         assumeTrue(Program.isInstalled("curl"), "The page is not followed: there is no curl");
     }
 
@@ -60,7 +60,7 @@ class ChangeOverIT {
         nodes = LocalNodes.three(directory).all();
         plain = nodes.stream().map(LocalNode::api).toList();
         called = plain;
-        certificates = new MadeCertificates(directory.resolve("certs"));
+        certificates = new GeneratedCertificates(directory.resolve("certs"));
         clients = new SteadyClients("shop/", List.of());
         shell = new OperatorShell(directory, plain, clients::awaitProgress);
         nodes.forEach(node -> node.start(node.jvm(), settings));
@@ -68,7 +68,7 @@ class ChangeOverIT {
         awaitWhole();
         await().atMost(PATIENCE)
                 .until(() -> plain.get(0).get("shop/none", "?r=3").status() == 404);
-        clients.use(called);
+        clients.routeTo(called);
     }
 
     @AfterEach
@@ -119,10 +119,12 @@ class ChangeOverIT {
             for (String path : List.of(
                     "/kv/shop%2F0%2F0",
                     "/kv", "/metrics", "/cluster/nodes", "/internal/topology", "/internal/fetch/a")) {
-                assertThat(nobody.ask(path).status()).as(path).isEqualTo(401);
+                assertThat(nobody.getPath(path).status()).as(path).isEqualTo(401);
             }
             assertThat(shop.put("bank/1", "mine").status()).isEqualTo(403);
-            assertThat(shop.withToken(token("admin")).ask("/internal/topology").status())
+            assertThat(shop.withToken(token("admin"))
+                            .getPath("/internal/topology")
+                            .status())
                     .isEqualTo(403);
             assertThat(shop.put("shop/all", "three copies", "?w=3").status()).isEqualTo(200);
         }
@@ -131,14 +133,15 @@ class ChangeOverIT {
     private void exchangeCertificates() throws Exception {
         List<BigInteger> before = new ArrayList<>();
         for (NodeApi node : plain) {
-            before.add(certificates.serialAt(node));
+            before.add(certificates.servedSerialNumber(node));
         }
         follow("Renewing certificates");
         for (int i = 0; i < nodes.size(); i++) {
             NodeApi node = plain.get(i);
             BigInteger renewed = certificates.certificate(id(i)).getSerialNumber();
             assertThat(renewed).isNotIn(before);
-            await().atMost(PATIENCE).until(() -> certificates.serialAt(node).equals(renewed));
+            await().atMost(PATIENCE)
+                    .until(() -> certificates.servedSerialNumber(node).equals(renewed));
         }
         clients.awaitProgress();
     }
@@ -157,7 +160,7 @@ class ChangeOverIT {
         for (ManualStep step : ManualStep.below(heading)) {
             System.out.println(Instant.now() + " " + step.title());
             called = calledAfter(step);
-            clients.use(called);
+            clients.routeTo(called);
             for (ManualStep.Block block : step.blocks()) {
                 if (block.language().equals("diff")) {
                     block.lines().forEach(this::change);
@@ -180,7 +183,7 @@ class ChangeOverIT {
             NodeApi node = called.get(i);
             after.add(
                     switch (step.title()) {
-                        case "Move the clients to HTTPS" -> node.overTls(certificates.trust());
+                        case "Move the clients to HTTPS" -> node.overTls(certificates.clientContext());
                         case "Move the clients to HTTP" -> plain.get(i);
                         case "Give the clients their tokens" -> node.withToken(token("shop"));
                         case "Give the clients the new token" -> node.withToken(token("shop-2"));
@@ -206,7 +209,7 @@ class ChangeOverIT {
             String id = id(i);
             List<NodeApi> others = new ArrayList<>(called);
             others.remove(i);
-            clients.use(others);
+            clients.routeTo(others);
             node.stop();
             System.out.println(node.process().output());
             Map<String, String> own = new TreeMap<>(settings);
@@ -215,7 +218,7 @@ class ChangeOverIT {
             clients.awaitProgress();
             node.awaitReady();
             awaitWhole();
-            clients.use(called);
+            clients.routeTo(called);
             clients.awaitProgress();
         }
     }

@@ -15,7 +15,7 @@ class ClosedLoopsTest {
 
     @Test
     void a_jvm_survives_the_end_of_many_event_loops_of_io_uring() throws Exception {
-        Program.Ended ended = Program.run(
+        Program.Result ended = Program.run(
                 Java.executable(),
                 "-Xmx256m",
                 "-XX:TieredStopAtLevel=1",

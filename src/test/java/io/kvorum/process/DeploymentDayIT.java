@@ -1,7 +1,7 @@
 package io.kvorum.process;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.KvClient;
@@ -50,7 +50,7 @@ class DeploymentDayIT {
 
     private final FakeNameServer dns = new FakeNameServer();
     private final Vertx vertx = dns.vertx();
-    private final int port = FreePorts.some(1).get(0);
+    private final int port = FreePorts.allocate(1).get(0);
     private final List<Pod> pods = List.of(new Pod(1, 404), new Pod(2, 502), new Pod(3, 403));
     private final List<Application> applications = new ArrayList<>();
     private final List<Long> tokens = new CopyOnWriteArrayList<>();
@@ -89,7 +89,7 @@ class DeploymentDayIT {
         for (Application application : applications) {
             eventually("the outage is noticed", () -> !application.leads && !application.flags.isCurrent());
             assertThat(application.flags.text("flags/time")).isEqualTo("noon");
-            failure(application.client.get("flags/time"), UnavailableException.class);
+            awaitFailure(application.client.get("flags/time"), UnavailableException.class);
         }
         startAtNewAddresses(pods);
         awaitWorking("evening");

@@ -14,9 +14,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kill -9} under load: whatever was acknowledged is there after the restart. */
 class KillIT {
-    private static final int ROUNDS = Coverage.deeper(1, 2);
+    private static final int ROUNDS = Coverage.byDepth(1, 2);
     private static final int CLIENTS = 8;
-    private static final int WRITES_BEFORE_KILL = Coverage.deeper(60, 300);
+    private static final int WRITES_BEFORE_KILL = Coverage.byDepth(60, 300);
 
     @TempDir
     private Path directory;

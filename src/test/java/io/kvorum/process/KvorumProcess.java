@@ -31,7 +31,7 @@ public final class KvorumProcess implements AutoCloseable {
     KvorumProcess(Path directory, String name, List<String> command, Map<String, String> variables, Duration timeout) {
         this.timeout = timeout;
         ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(command)).redirectErrorStream(true);
-        if (Program.ignoresHangUps()) {
+        if (Program.ignoresSighup()) {
             builder.command().addAll(0, List.of("env", "--default-signal=HUP"));
         }
         builder.environment().putAll(variables);

@@ -109,7 +109,7 @@ class LargeClusterAlertsTest {
                         file.toFile(),
                         Map.of("rule_files", List.of(rules), "evaluation_interval", "5m", "tests", List.of(test)));
 
-        Program.Ended tested = Program.run("promtool", "test", "rules", file.toString());
+        Program.Result tested = Program.run("promtool", "test", "rules", file.toString());
 
         assertThat(tested.status()).as("%s: %s", fault, tested.output()).isZero();
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LargeValuesIT {
     private static final int VALUES = 20;
     private static final int CLIENTS = 300;
-    private static final int ROUNDS = Coverage.deeper(1, 2);
+    private static final int ROUNDS = Coverage.byDepth(1, 2);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String VALUE = "x".repeat(1_000_000);
 
@@ -43,7 +43,7 @@ class LargeValuesIT {
             LocalNodes.startServing(nodes);
             LocalNode asked = nodes.get(0);
             for (int i = 0; i < VALUES; i++) {
-                NodeApi.Answer written = asked.api().put("large" + i, VALUE);
+                NodeApi.Response written = asked.api().put("large" + i, VALUE);
                 assertThat(written.status()).as(written::text).isEqualTo(200);
             }
             assertThat(asked.api().put("small", "s").status()).isEqualTo(200);

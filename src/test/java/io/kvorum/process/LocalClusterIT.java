@@ -30,7 +30,7 @@ class LocalClusterIT {
     @TempDir
     private Path directory;
 
-    private final int port = FreePorts.row(3);
+    private final int port = FreePorts.allocateRange(3);
     private String flags = "";
     private String javaOptions = "";
     private Path jar = Java.kvorumJar();
@@ -41,7 +41,7 @@ class LocalClusterIT {
         localCluster("kill");
     }
 
-    private Program.Ended localCluster(String... arguments) throws IOException, InterruptedException {
+    private Program.Result localCluster(String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 "env",
                 "CLUSTER_JAR=" + jar,
@@ -60,7 +60,7 @@ class LocalClusterIT {
     }
 
     private void succeeds(String... arguments) throws Exception {
-        Program.Ended ended = localCluster(arguments);
+        Program.Result ended = localCluster(arguments);
         assertThat(ended.status()).as(ended.output()).isZero();
     }
 
@@ -70,7 +70,7 @@ class LocalClusterIT {
         makeStartsCheap();
         succeeds("start");
         for (int node = 0; node < 3; node++) {
-            NodeApi.Answer serving = NodeApi.onLoopback(port + node).ask("/health/serving");
+            NodeApi.Response serving = NodeApi.onLoopback(port + node).getPath("/health/serving");
             assertThat(serving.status()).as(serving::text).isEqualTo(200);
         }
         String pid = Files.readString(directory.resolve("node3.pid")).strip();
@@ -105,7 +105,7 @@ class LocalClusterIT {
         makeStartsCheap();
         flags = "--set cluster.name={id}";
 
-        Program.Ended ended = localCluster("start");
+        Program.Result ended = localCluster("start");
 
         assertThat(ended.status()).as(ended.output()).isZero();
         assertThat(ended.output()).contains("node1 is not serving yet", "node3 is not serving yet");
@@ -114,7 +114,7 @@ class LocalClusterIT {
     @Test
     @Tag("deploy")
     void a_node_that_there_is_not_is_an_error_and_stops_nothing() throws Exception {
-        Program.Ended ended = localCluster("stop", "node1", "node4");
+        Program.Result ended = localCluster("stop", "node1", "node4");
 
         assertThat(ended.status()).isEqualTo(2);
         assertThat(ended.output()).contains("\"node4\"", "node1 node2 node3");

@@ -55,7 +55,7 @@ public final class LocalNode implements AutoCloseable {
 
     /** A node on a free port of {@code localhost}. */
     public LocalNode(Path directory, int number) {
-        this(directory, number, "localhost:" + FreePorts.row(1));
+        this(directory, number, "localhost:" + FreePorts.allocateRange(1));
     }
 
     static LocalNode single(Path directory) {

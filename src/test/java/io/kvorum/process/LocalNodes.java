@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvorum.testing.ClassArchive;
 import io.kvorum.testing.FreePorts;
 import io.kvorum.testing.NodeApi;
-import io.kvorum.testing.NodeApi.Answer;
+import io.kvorum.testing.NodeApi.Response;
 import io.kvorum.testing.TestLoops;
 import java.nio.file.Path;
 import java.util.List;
@@ -48,14 +48,15 @@ public final class LocalNodes implements AutoCloseable {
 
     /** Three nodes of the current build, on free ports of {@code localhost}. */
     static LocalNodes three(Path directory) {
-        LocalNodes three = new LocalNodes(directory, 3, 0, number -> "localhost:" + FreePorts.row(1));
+        LocalNodes three = new LocalNodes(directory, 3, 0, number -> "localhost:" + FreePorts.allocateRange(1));
         three.nodes.forEach(node -> node.set(TestLoops.setting(node.id())));
         return three;
     }
 
     /** On free ports of 127.0.0.1, because releases up to 0.7.0 cannot call a name that has an IPv6 address. */
     public static LocalNodes ofAnyBuild(Path directory, int founders, int spares) {
-        LocalNodes cluster = new LocalNodes(directory, founders, spares, number -> "127.0.0.1:" + FreePorts.row(1));
+        LocalNodes cluster =
+                new LocalNodes(directory, founders, spares, number -> "127.0.0.1:" + FreePorts.allocateRange(1));
         cluster.nodes.forEach(node -> node.set("http.advertised=" + node.address()));
         return cluster;
     }
@@ -112,7 +113,7 @@ public final class LocalNodes implements AutoCloseable {
     public void leave(int number, int through) {
         LocalNode leaving = node(number);
         ObjectNode body = JsonNodeFactory.instance.objectNode().put("id", leaving.id());
-        Answer answer =
+        Response answer =
                 api(through).call("POST", "/cluster/leave", body, leaving.jvm().timeout());
         assertThat(answer.status()).as(answer.text()).isEqualTo(200);
         leaving.awaitReady();
@@ -138,7 +139,7 @@ public final class LocalNodes implements AutoCloseable {
     /** Starts nodes of the current build in parallel, and waits until they reach each other and serve. */
     static void startServing(List<LocalNode> nodes) {
         nodes.forEach(node -> node.withLongTimeouts().start());
-        awaitConnected(nodes, "serve", api -> api.ask("/health/serving").status() == 200);
+        awaitConnected(nodes, "serve", api -> api.getPath("/health/serving").status() == 200);
     }
 
     private List<LocalNode> running() {

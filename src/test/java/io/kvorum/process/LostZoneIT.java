@@ -45,7 +45,7 @@ class LostZoneIT {
     private static final List<String> ARCHIVE =
             IntStream.range(0, 100).mapToObj(i -> "archive/" + i).toList();
 
-    private final List<Integer> ports = FreePorts.some(19);
+    private final List<Integer> ports = FreePorts.allocate(19);
     private final List<NodeApi> nodes = ports.stream().map(NodeApi::onLoopback).toList();
     private final Map<String, KvorumProcess> zones = new HashMap<>();
     private final List<KvorumProcess> processes = new ArrayList<>();
@@ -184,7 +184,7 @@ class LostZoneIT {
     /** Waits until the cluster has exactly the expected members, in zones, and no change is left. */
     private void awaitAllUp() {
         patiently().untilAsserted(() -> {
-            JsonNode status = node(1).ask("/cluster/status").body();
+            JsonNode status = node(1).getPath("/cluster/status").body();
             assertThat(status.path("nodes").valueStream().map(LostZoneIT::summary))
                     .containsExactlyInAnyOrderElementsOf(members.stream()
                             .map(number -> id(number) + " up, voting ready")
@@ -206,7 +206,7 @@ class LostZoneIT {
                     .alias("a call at " + id(number))
                     .failFast(load::assertNothingFailed)
                     .until(() -> SERVED_A_KEY
-                            .matcher(node(number).ask("/metrics").text())
+                            .matcher(node(number).getPath("/metrics").text())
                             .find());
         }
         load.awaitProgress();
@@ -214,13 +214,14 @@ class LostZoneIT {
 
     private void assertReplicasHoldTheArchive() {
         for (String key : ARCHIVE) {
-            JsonNode owners =
-                    node(1).ask("/cluster/owners/" + NodeApi.encode(key)).body().path("owners");
+            JsonNode owners = node(1).getPath("/cluster/owners/" + NodeApi.encode(key))
+                    .body()
+                    .path("owners");
             List<Integer> replicas = members.stream()
                     .filter(number -> owners.findValuesAsText("id").contains(id(number)))
                     .toList();
             assertThat(replicas).hasSize(3).allSatisfy(number -> assertThat(
-                            node(number).held(key))
+                            node(number).localValue(key))
                     .as("%s at %s", key, id(number))
                     .isEqualTo(key));
         }

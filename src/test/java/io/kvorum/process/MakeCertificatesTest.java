@@ -2,7 +2,7 @@ package io.kvorum.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.testing.MadeCertificates;
+import io.kvorum.testing.GeneratedCertificates;
 import io.kvorum.testing.NeedsPosix;
 import io.kvorum.testing.Program;
 import java.io.IOException;
@@ -27,13 +27,13 @@ class MakeCertificatesTest {
     private static final String CLIENT = "1.3.6.1.5.5.7.3.2";
 
     private Path directory;
-    private MadeCertificates made;
+    private GeneratedCertificates made;
 
     @BeforeEach
     void chooseDirectory(@TempDir Path parent) {
-        MadeCertificates.assumeOpenSsl();
+        GeneratedCertificates.assumeOpenSsl();
         directory = parent.resolve("my $certs");
-        made = new MadeCertificates(directory);
+        made = new GeneratedCertificates(directory);
     }
 
     private List<String> hosts(String id) throws Exception {
@@ -48,7 +48,7 @@ class MakeCertificatesTest {
 
     @Test
     void nodes_and_clients_get_certificates_that_a_strict_verifier_takes() throws Exception {
-        made.make("node1", "Node_2=kv_2.example.,10.0.0.2,[::1]", "--client", "ann@shop");
+        made.generate("node1", "Node_2=kv_2.example.,10.0.0.2,[::1]", "--client", "ann@shop");
 
         assertThat(made.certificate("Node_2").getSubjectX500Principal().getName())
                 .isEqualTo("CN=Node_2");
@@ -57,7 +57,7 @@ class MakeCertificatesTest {
         assertThat(made.certificate("node1").getExtendedKeyUsage()).containsExactly(SERVER, CLIENT);
         assertThat(made.certificate("client-ann@shop").getExtendedKeyUsage()).containsExactly(CLIENT);
         for (String name : List.of("ca", "node1", "Node_2", "client-ann@shop")) {
-            Program.Ended verified = Program.run(
+            Program.Result verified = Program.run(
                     "openssl",
                     "verify",
                     "-x509_strict",
@@ -75,14 +75,14 @@ class MakeCertificatesTest {
 
     @Test
     void a_renewal_keeps_authority_hosts_and_mode_and_writes_into_no_file_that_is_being_read() throws Exception {
-        made.make("node1=kv1,::1");
+        made.generate("node1=kv1,::1");
         X509Certificate authority = made.certificate("ca");
         X509Certificate first = made.certificate("node1");
         byte[] firstKey = Files.readAllBytes(made.key("node1"));
         Files.setPosixFilePermissions(made.key("node1"), PosixFilePermissions.fromString("rw-r-----"));
 
         try (InputStream reading = Files.newInputStream(made.key("node1"))) {
-            made.make("node1");
+            made.generate("node1");
             assertThat(reading).hasBinaryContent(firstKey);
         }
 
@@ -99,7 +99,7 @@ class MakeCertificatesTest {
     void an_authority_whose_key_is_elsewhere_is_not_replaced() throws Exception {
         Path authority = Files.writeString(Files.createDirectory(directory).resolve("ca.pem"), "mine");
 
-        Program.Ended ended = made.tryToMake("node1");
+        Program.Result ended = made.tryGenerate("node1");
 
         assertThat(ended.status()).isEqualTo(1);
         assertThat(ended.output()).contains("needs both ca.pem and ca-key.pem");
@@ -122,7 +122,7 @@ class MakeCertificatesTest {
         "--days, --help"
     })
     void a_wrong_argument_is_explained_and_nothing_is_written(String argument, String explanation) throws Exception {
-        Program.Ended ended = made.tryToMake("node1", argument);
+        Program.Result ended = made.tryGenerate("node1", argument);
 
         assertThat(ended.status()).isEqualTo(2);
         assertThat(ended.output()).contains(explanation);

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.kvorum.testing.NodeApi;
-import io.kvorum.testing.NodeApi.Answer;
+import io.kvorum.testing.NodeApi.Response;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -39,11 +39,11 @@ class MoveMemoryIT {
                 assertThat(api.put("k" + i, VALUE, "?timeoutMs=15000").status()).isEqualTo(200);
             }
 
-            Answer refused = setTwoCopies(api, false);
+            Response refused = setTwoCopies(api, false);
             assertThat(refused.status()).as(refused.text()).isEqualTo(409);
             assertThat(refused.body().path("detail").asText())
                     .containsPattern("node0 would hold [0-9.]+ MiB in memory, but its limit is [0-9.]+ MiB; node1 ");
-            assertThat(api.ask("/cluster/layout").body().path("wanted").isNull())
+            assertThat(api.getPath("/cluster/layout").body().path("wanted").isNull())
                     .isTrue();
 
             for (int i = 0; i < keys / 2; i++) {
@@ -57,7 +57,7 @@ class MoveMemoryIT {
         }
     }
 
-    private static Answer setTwoCopies(NodeApi api, boolean dryRun) {
+    private static Response setTwoCopies(NodeApi api, boolean dryRun) {
         return api.call(
                 "POST",
                 "/cluster/layout",

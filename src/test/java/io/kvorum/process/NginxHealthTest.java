@@ -48,7 +48,7 @@ class NginxHealthTest {
         nodes.forEach(node -> node.stop(0));
     }
 
-    private Program.Ended probe(String reload, Integer... answers) throws Exception {
+    private Program.Result probe(String reload, Integer... answers) throws Exception {
         statuses = List.of(answers);
         return Program.run("deploy/nginx-health", file.toString(), reload, "reloaded");
     }

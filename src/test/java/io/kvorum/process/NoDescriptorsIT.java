@@ -30,7 +30,7 @@ class NoDescriptorsIT {
 
             limitDescriptors(node, 3);
             int written = 0;
-            NodeApi.Answer answer = api.put("key0", LARGE);
+            NodeApi.Response answer = api.put("key0", LARGE);
             while (answer.status() == 200 && written < 500) {
                 answer = api.put("key" + ++written, LARGE);
             }

@@ -64,7 +64,7 @@ final class OperatorShell {
     }
 
     private String output(String command) throws IOException, InterruptedException {
-        Program.Ended ended = Program.run("bash", "-c", String.join("\n", preamble) + "\n" + command);
+        Program.Result ended = Program.run("bash", "-c", String.join("\n", preamble) + "\n" + command);
         assertThat(ended.status()).as("%s%n%s", command, ended.output()).isZero();
         return ended.output();
     }

@@ -1,6 +1,6 @@
 package io.kvorum.process;
 
-import io.kvorum.testing.PublicList;
+import io.kvorum.testing.ApiBaseline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +35,6 @@ class PublicImageTest {
                 .flatMap(lines -> lines)
                 .distinct()
                 .toList();
-        PublicList.mustBeAmong(offered, "image");
+        ApiBaseline.assertStillOffered(offered, "image");
     }
 }

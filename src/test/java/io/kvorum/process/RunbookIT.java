@@ -66,7 +66,7 @@ class RunbookIT {
         assertThat(firstAnswer(kv(2).api(), "token", "?r=all").status()).isEqualTo(404);
 
         follow("A disk is lost", 0);
-        assertThat(kv(2).api().held("order")).isEqualTo("paid");
+        assertThat(kv(2).api().localValue("order")).isEqualTo("paid");
         assertRecovered();
     }
 
@@ -80,7 +80,7 @@ class RunbookIT {
 
         follow("A file is corrupt", 1);
 
-        assertThat(kv(2).api().held("order")).isEqualTo("paid");
+        assertThat(kv(2).api().localValue("order")).isEqualTo("paid");
         assertRecovered();
     }
 
@@ -168,7 +168,7 @@ class RunbookIT {
 
     private void install(JsonObject settings) throws Exception {
         assumeTrue(Program.isInstalled("curl"), "The runbook is not followed: there is no curl");
-        List<Integer> ports = FreePorts.some(3);
+        List<Integer> ports = FreePorts.allocate(3);
         for (int i = 0; i < ports.size(); i++) {
             machines.add(new SystemdMachine(directory.resolve("machine" + (i + 1)), i, ports, settings));
         }
@@ -220,14 +220,14 @@ class RunbookIT {
         follow(SNAPSHOTS, 2);
         assertRecovered();
         machines.forEach(
-                machine -> assertThat(machine.api().ask("/metrics").text()).contains("kvorum_voters_lost 0"));
+                machine -> assertThat(machine.api().getPath("/metrics").text()).contains("kvorum_voters_lost 0"));
     }
 
     /** The log and the metric come first, because they must not depend on a refused request. */
     private void assertAllAskForConfirmation() throws Exception {
         for (SystemdMachine machine : machines) {
             patiently().untilAsserted(() -> assertThat(machine.log()).contains(REMEDY));
-            patiently().until(() -> machine.api().ask("/metrics").text().contains("kvorum_voters_lost 1"));
+            patiently().until(() -> machine.api().getPath("/metrics").text().contains("kvorum_voters_lost 1"));
         }
         for (String command : List.of(
                 "cluster status", "put another-lock held --if-absent", "add visits 1", "lock job --wait 0 -- true")) {
@@ -252,7 +252,7 @@ class RunbookIT {
                                 PATIENCE)
                         .status())
                 .isIn(200, 201, 412));
-        patiently().until(() -> "held".equals(kv(1).api().held(key)));
+        patiently().until(() -> "held".equals(kv(1).api().localValue(key)));
     }
 
     private void deleteToken() {
@@ -274,7 +274,7 @@ class RunbookIT {
     }
 
     /** A refusal is retried, and a wrong answer is not. */
-    private static NodeApi.Answer firstAnswer(NodeApi node, String key, String query) {
+    private static NodeApi.Response firstAnswer(NodeApi node, String key, String query) {
         return patiently()
                 .until(() -> node.get(key, query), answer -> answer.status() == 200 || answer.status() == 404);
     }

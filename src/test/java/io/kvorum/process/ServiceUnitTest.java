@@ -27,7 +27,7 @@ class ServiceUnitTest {
                 directory.resolve("kvorum.service"),
                 Files.readString(UNIT).replace("ExecStart=/usr/bin/java ", "ExecStart=" + Java.executable() + " "));
 
-        Program.Ended verified = Program.run("systemd-analyze", "verify", unit.toString());
+        Program.Result verified = Program.run("systemd-analyze", "verify", unit.toString());
 
         assertThat(verified.output().lines().filter(line -> line.contains("kvorum")))
                 .isEmpty();
@@ -63,7 +63,7 @@ class ServiceUnitTest {
                         && Program.run("systemd-analyze", "--help").output().contains("--offline"),
                 "The sandbox is not rated: that needs systemd 250");
 
-        Program.Ended rated =
+        Program.Result rated =
                 Program.run("systemd-analyze", "security", "--offline=true", "--threshold=20", UNIT.toString());
 
         assertThat(rated.status()).as(rated.output()).isZero();

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.kvorum.testing.LastWrites;
 import io.kvorum.testing.NeedsPosix;
-import io.kvorum.testing.NodeApi.Answer;
+import io.kvorum.testing.NodeApi.Response;
 import io.kvorum.testing.Writers;
 import java.io.IOException;
 import java.net.Socket;
@@ -67,7 +67,7 @@ class ShutdownIT {
 
     /** Who minted the version of a key that was never written before. */
     private String actor(String freshKey) {
-        Answer answer = node.api().put(freshKey, "value");
+        Response answer = node.api().put(freshKey, "value");
         assertThat(answer.status()).isEqualTo(200);
         return answer.body().path("clock").fieldNames().next();
     }

@@ -75,7 +75,7 @@ final class SystemdMachine implements AutoCloseable {
 
     void loseDisk() {
         close();
-        Directories.remove(root.resolve("var"));
+        Directories.deleteRecursively(root.resolve("var"));
     }
 
     /** Copies the volume as it is at one moment of the running node. */
@@ -90,7 +90,7 @@ final class SystemdMachine implements AutoCloseable {
 
     void revertToSnapshot() throws IOException, InterruptedException {
         assertThat(isRunning()).as("the node runs").isFalse();
-        Directories.remove(root.resolve("var"));
+        Directories.deleteRecursively(root.resolve("var"));
         copy("snapshot", "var");
     }
 
@@ -107,7 +107,7 @@ final class SystemdMachine implements AutoCloseable {
     }
 
     private void copy(String from, String to) throws IOException, InterruptedException {
-        Program.Ended copied = Program.run(
+        Program.Result copied = Program.run(
                 "cp", "-a", root.resolve(from).toString(), root.resolve(to).toString());
         assertThat(copied.status()).as(copied.output()).isZero();
     }

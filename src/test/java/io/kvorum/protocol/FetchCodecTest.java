@@ -10,8 +10,8 @@ import io.kvorum.bus.StorageMessages.Wanted;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.protocol.FetchCodec.Asked;
-import io.kvorum.replication.Replicas.Held;
+import io.kvorum.protocol.FetchCodec.FetchItem;
+import io.kvorum.replication.Replicas.DigestedRecord;
 import io.kvorum.request.RequestRules;
 import io.kvorum.testing.Versions;
 import io.kvorum.version.Record;
@@ -105,27 +105,27 @@ class FetchCodecTest {
         assertThatThrownBy(() -> wanted("1".repeat(2_000))).hasMessageContaining("is not valid JSON: ");
     }
 
-    private static List<Asked> asked(String... keys) {
-        return Stream.of(keys).map(key -> new Asked(key, null)).toList();
+    private static List<FetchItem> asked(String... keys) {
+        return Stream.of(keys).map(key -> new FetchItem(key, null)).toList();
     }
 
     @Test
     void what_this_node_holds_is_told_by_its_digest_and_the_answer_that_it_is_the_same_means_that_record() {
         Record record = Versions.first("a\"", "node1@1", 1, "v");
-        List<Asked> asked = List.of(new Asked("a\"", new Held(record, new RecordDigest(1, -2))), new Asked("b", null));
+        List<FetchItem> asked = List.of(
+                new FetchItem("a\"", new DigestedRecord(record, new RecordDigest(1, -2))), new FetchItem("b", null));
         assertThat(FetchCodec.encodeRequest(asked))
                 .hasToString("{\"key\":\"a\\\"\",\"digest\":\"0000000000000001fffffffffffffffe\"}\n\"b\"\n");
 
         List<Future<Record>> results =
-                FetchCodec.decodeAnswer(Buffer.buffer("{\"same\":true}\n{\"same\":true}\n"), asked);
+                FetchCodec.decodeResponse(Buffer.buffer("{\"same\":true}\n{\"same\":true}\n"), asked);
         assertThat(results.get(0).result()).isSameAs(record);
         assertThat(results.get(1).failed()).as("as what, when nothing is held?").isTrue();
     }
 
     private static Buffer answer(List<Found> found, Map<Integer, KvorumException> refusals) {
         Buffer body = Buffer.buffer();
-        FetchCodec.encodeAnswer(found, refusals)
-                .forEach(body::appendBytes);
+        FetchCodec.encodeResponse(found, refusals).forEach(body::appendBytes);
         return body;
     }
 
@@ -139,7 +139,7 @@ class FetchCodecTest {
                 .hasToString(new String(record.line(), UTF_8)
                         + "\n{\"ok\":false,\"code\":\"not_ready\",\"detail\":\"still receiving\"}\nnull\n");
 
-        List<Future<Record>> results = FetchCodec.decodeAnswer(body, asked("a", "b", "c"));
+        List<Future<Record>> results = FetchCodec.decodeResponse(body, asked("a", "b", "c"));
 
         assertThat(results.get(0).result()).isEqualTo(record);
         assertThat(results.get(1).cause())
@@ -152,12 +152,12 @@ class FetchCodecTest {
 
     @Test
     void a_record_that_the_peer_put_off_is_told_from_one_that_it_refused() {
-        Buffer body =
-                answer(List.of(Found.PUT_OFF), Map.of()).appendString("{\"ok\":false,\"code\":\"overloaded\",\"detail\":\"\"}\n");
-        List<Future<Record>> results = FetchCodec.decodeAnswer(body, asked("a", "b"));
-        assertThat(results.get(0).cause()).isSameAs(FetchCodec.PUT_OFF);
+        Buffer body = answer(List.of(Found.OMITTED), Map.of())
+                .appendString("{\"ok\":false,\"code\":\"overloaded\",\"detail\":\"\"}\n");
+        List<Future<Record>> results = FetchCodec.decodeResponse(body, asked("a", "b"));
+        assertThat(results.get(0).cause()).isSameAs(FetchCodec.OMITTED);
         assertThat(results.get(1).cause())
-                .isNotSameAs(FetchCodec.PUT_OFF)
+                .isNotSameAs(FetchCodec.OMITTED)
                 .isInstanceOfSatisfying(KvorumException.class, failure -> assertThat(failure.code())
                         .isEqualTo(FailureCode.OVERLOADED));
     }
@@ -166,7 +166,7 @@ class FetchCodecTest {
     @ParameterizedTest
     @ValueSource(strings = {"nope", "nul", "null ", "NULL", "{}", "[]", "{\"ok\":true}", "", "\r"})
     void what_is_no_result_of_a_fetch_is_no_answer(String line) {
-        assertThat(FetchCodec.decodeAnswer(Buffer.buffer(line + "\n"), asked("k"))
+        assertThat(FetchCodec.decodeResponse(Buffer.buffer(line + "\n"), asked("k"))
                         .get(0)
                         .failed())
                 .isTrue();

@@ -73,8 +73,11 @@ class ForwardCodecTest {
                 RequestOptions.NONE.with(RequestFields.TTL, Expiry.after(90_000)),
                 RequestOptions.NONE.with(RequestFields.TTL, Expiry.NEVER),
                 RequestOptions.NONE.with(RequestFields.EXPIRES, Expiry.at(1_763_846_033_120L)))) {
-            assertThat(carried(WriteRequest.put("k", Value.text("v"), options, 1).withAttributes(beside)))
-                    .isEqualTo(WriteRequest.put("k", Value.text("v"), options, 77).withAttributes(beside).asForwarded());
+            assertThat(carried(
+                            WriteRequest.put("k", Value.text("v"), options, 1).withAttributes(beside)))
+                    .isEqualTo(WriteRequest.put("k", Value.text("v"), options, 77)
+                            .withAttributes(beside)
+                            .asForwarded());
         }
     }
 
@@ -127,26 +130,27 @@ class ForwardCodecTest {
     void answers_arrive_as_they_were_sent() throws MalformedRecordException {
         WriteAnswer answer =
                 new WriteAnswer("k", STATE, TIME, new QuorumResult(3, 2, 3, List.of("node2", "node1"), false));
-        byte[] body = ForwardCodec.encodeAnswer(answer);
-        assertThat(ForwardCodec.decodeAnswer("k", body)).isEqualTo(answer);
+        byte[] body = ForwardCodec.encodeResponse(answer);
+        assertThat(ForwardCodec.decodeResponse("k", body)).isEqualTo(answer);
         byte[] withNewline = Arrays.copyOf(body, body.length + 1);
         withNewline[body.length] = '\n';
-        assertThat(ForwardCodec.decodeAnswer("k", withNewline)).isEqualTo(answer);
+        assertThat(ForwardCodec.decodeResponse("k", withNewline)).isEqualTo(answer);
     }
 
     @Test
     void an_answer_that_was_cut_or_is_for_another_key_is_refused() {
         WriteAnswer answer = new WriteAnswer("k", STATE, TIME, new QuorumResult(1, 1, 1, List.of("node1"), true));
-        byte[] body = ForwardCodec.encodeAnswer(answer);
+        byte[] body = ForwardCodec.encodeResponse(answer);
         for (int length = 0; length < body.length; length++) {
             byte[] cut = Arrays.copyOf(body, length);
-            assertThatThrownBy(() -> ForwardCodec.decodeAnswer("k", cut)).isInstanceOf(MalformedRecordException.class);
+            assertThatThrownBy(() -> ForwardCodec.decodeResponse("k", cut))
+                    .isInstanceOf(MalformedRecordException.class);
         }
-        assertThatThrownBy(() -> ForwardCodec.decodeAnswer("other", body)).hasMessageContaining("the wrong key");
+        assertThatThrownBy(() -> ForwardCodec.decodeResponse("other", body)).hasMessageContaining("the wrong key");
         byte[] noTimestamp = new String(body, UTF_8)
                 .replace("\"timestamp\":\"1763846033123.00001\",\"n\"", "\"n\"")
                 .getBytes(UTF_8);
-        assertThatThrownBy(() -> ForwardCodec.decodeAnswer("k", noTimestamp)).hasMessageContaining("timestamp");
+        assertThatThrownBy(() -> ForwardCodec.decodeResponse("k", noTimestamp)).hasMessageContaining("timestamp");
     }
 
     private static final String HEAD =
@@ -174,11 +178,11 @@ class ForwardCodecTest {
             })
     void an_answer_whose_first_line_is_not_plainly_one_is_refused(String part, String instead) throws Exception {
         String line = new String(Record.of("k", STATE).line(), UTF_8);
-        assertThat(ForwardCodec.decodeAnswer("k", (HEAD + "\n" + line).getBytes(UTF_8))
+        assertThat(ForwardCodec.decodeResponse("k", (HEAD + "\n" + line).getBytes(UTF_8))
                         .quorumResult()
                         .nodes())
                 .containsExactly("a");
         byte[] other = (HEAD.replace(part, instead.strip()) + "\n" + line).getBytes(UTF_8);
-        assertThatThrownBy(() -> ForwardCodec.decodeAnswer("k", other)).isInstanceOf(MalformedRecordException.class);
+        assertThatThrownBy(() -> ForwardCodec.decodeResponse("k", other)).isInstanceOf(MalformedRecordException.class);
     }
 }

@@ -54,7 +54,7 @@ class ReplicateCodecTest {
     }
 
     private static Future<Void> decodeResult(String line) {
-        return ReplicateCodec.decodeAnswer(Buffer.buffer(line + "\n"), 1).get(0);
+        return ReplicateCodec.decodeResponse(Buffer.buffer(line + "\n"), 1).get(0);
     }
 
     private static FailureCode failureCode(String line) {

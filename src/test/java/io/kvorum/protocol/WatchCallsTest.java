@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kvorum.bus.CoordinatorMessages.AskJournal;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.protocol.Answerer.ByPart;
+import io.kvorum.protocol.PeerCallHandler.ViaBus;
 import io.kvorum.replication.watch.JournalMessages.Notice;
 import io.kvorum.replication.watch.JournalMessages.Poll;
 import io.kvorum.replication.watch.JournalMessages.Position;
@@ -34,12 +34,12 @@ class WatchCallsTest {
 
     private static Request read(Request like, byte[] body) {
         return ((AskJournal)
-                        ((ByPart<?>) WatchCalls.of(like).answerer()).reader().read(body, null, 0))
+                        ((ViaBus<?>) WatchCalls.of(like).handler()).reader().read(body, null, 0))
                 .request();
     }
 
     private static Reply swept(String body) throws MalformedRecordException {
-        return WatchCalls.SWEEP.answer().read(null, Buffer.buffer(body.replace('\'', '"')));
+        return WatchCalls.SWEEP.response().read(null, Buffer.buffer(body.replace('\'', '"')));
     }
 
     @Test

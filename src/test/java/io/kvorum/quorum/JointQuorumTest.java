@@ -22,9 +22,9 @@ class JointQuorumTest {
     @Test
     void a_node_of_both_layouts_is_asked_once_and_counts_for_both() {
         assertThat(joint.nodes()).isEqualTo(ids("abcde"));
-        assertThat(joint.isMetBy(ids("acd")::contains)).isTrue();
-        assertThat(joint.isMetBy(ids("abc")::contains)).isFalse();
-        assertThat(joint.isMetBy(ids("cde")::contains)).isFalse();
+        assertThat(joint.isReachedBy(ids("acd")::contains)).isTrue();
+        assertThat(joint.isReachedBy(ids("abc")::contains)).isFalse();
+        assertThat(joint.isReachedBy(ids("cde")::contains)).isFalse();
         assertThat(joint)
                 .hasToString(
                         "2 of the key's replicas in the current layout (a, b, c) and 2 in the new layout (c, d, e)");
@@ -51,7 +51,7 @@ class JointQuorumTest {
                         .filter(tally -> tally.replicas().contains(node))
                         .forEach(answers ? tally -> tally.acked(node) : tally -> tally.failed(node));
                 if (answers) {
-                    reads.answered(node, null);
+                    reads.responded(node, null);
                 } else {
                     reads.failed(node);
                 }
@@ -73,7 +73,7 @@ class JointQuorumTest {
         return Stream.of(Verdict.IMPOSSIBLE, Verdict.PENDING)
                 .filter(verdicts::contains)
                 .findFirst()
-                .orElse(Verdict.MET);
+                .orElse(Verdict.REACHED);
     }
 
     @Test

@@ -47,9 +47,9 @@ class ReadTallyTest {
     void nobody_is_stale_before_somebody_answered_and_while_all_who_did_agree() {
         ReadTally tally = tally(2, ConflictPolicy.LWW);
         assertThat(tally.hasStale()).isFalse();
-        tally.answered("a", record(SECOND));
+        tally.responded("a", record(SECOND));
         tally.failed("b");
-        tally.answered("c", record(SECOND));
+        tally.responded("c", record(SECOND));
         assertThat(tally.hasStale()).isFalse();
     }
 
@@ -57,9 +57,9 @@ class ReadTallyTest {
     void a_replica_that_lacks_the_key_or_is_behind_is_stale() {
         for (Record behind : new Record[] {null, record(FIRST)}) {
             ReadTally tally = tally(2, ConflictPolicy.LWW);
-            tally.answered("a", behind);
+            tally.responded("a", behind);
             assertThat(tally.hasStale()).isFalse();
-            tally.answered("b", record(SECOND));
+            tally.responded("b", record(SECOND));
             assertThat(tally.hasStale()).isTrue();
             assertThat(tally.repairPlan().stale()).containsExactly("a");
         }
@@ -69,13 +69,13 @@ class ReadTallyTest {
     void replicas_that_agree_give_the_very_record_that_one_of_them_sent() {
         ReadTally tally = tally(2, ConflictPolicy.LWW);
         Record sent = record(SECOND);
-        tally.answered("a", sent);
+        tally.responded("a", sent);
         assertThat(tally.verdict()).isEqualTo(Verdict.PENDING);
-        tally.answered("c", record(SECOND));
-        assertThat(tally.verdict()).isEqualTo(Verdict.MET);
+        tally.responded("c", record(SECOND));
+        assertThat(tally.verdict()).isEqualTo(Verdict.REACHED);
         assertThat(tally.mergedRecord()).isSameAs(sent);
         assertThat(tally.merged()).isEqualTo(SECOND);
-        assertThat(tally.answeredBy()).containsExactly("a", "c");
+        assertThat(tally.responders()).containsExactly("a", "c");
         assertThat(tally.pending()).containsExactly("b");
         assertThat(tally.repairPlan().stale()).isEmpty();
         assertThat(tally.repairPlan().holders()).containsExactly("a", "c");
@@ -85,9 +85,9 @@ class ReadTallyTest {
     void a_replica_behind_and_one_without_the_key_are_stale() {
         ReadTally tally = tally(3, ConflictPolicy.LWW);
         Record newest = record(SECOND);
-        tally.answered("a", record(FIRST));
-        tally.answered("b", null);
-        tally.answered("c", newest);
+        tally.responded("a", record(FIRST));
+        tally.responded("b", null);
+        tally.responded("c", newest);
         assertThat(tally.mergedRecord()).isSameAs(newest);
         assertThat(tally.repairPlan()).isEqualTo(new RepairPlan(newest, List.of("a", "b"), List.of("c")));
     }
@@ -95,8 +95,8 @@ class ReadTallyTest {
     @Test
     void the_replica_whose_value_was_overtaken_is_stale_and_so_is_the_winner_that_lacks_its_context() {
         ReadTally tally = tally(2, ConflictPolicy.LWW);
-        tally.answered("a", record(SECOND));
-        tally.answered("b", record(OTHER));
+        tally.responded("a", record(SECOND));
+        tally.responded("b", record(OTHER));
         Versioned merge = SECOND.merge(OTHER, ConflictPolicy.LWW);
         assertThat(merge.values().get(0).value()).isEqualTo(Value.text("other"));
         assertThat(tally.merged()).isEqualTo(merge);
@@ -108,11 +108,11 @@ class ReadTallyTest {
     @Test
     void siblings_of_two_replicas_merge_to_both() {
         ReadTally tally = tally(2, ConflictPolicy.SIBLINGS);
-        tally.answered("a", record(FIRST));
-        tally.answered("b", record(OTHER));
+        tally.responded("a", record(FIRST));
+        tally.responded("b", record(OTHER));
         assertThat(tally.merged().values()).hasSize(2);
         Record both = record(FIRST.merge(OTHER, ConflictPolicy.SIBLINGS));
-        tally.answered("c", both);
+        tally.responded("c", both);
         assertThat(tally.mergedRecord()).isSameAs(both);
         assertThat(tally.repairPlan().holders()).containsExactly("c");
     }
@@ -121,8 +121,8 @@ class ReadTallyTest {
     void a_tombstone_overtakes_the_value_it_deleted() {
         Versioned deleted = write(SECOND, "x@1", 3, 400, null);
         ReadTally tally = tally(2, ConflictPolicy.LWW);
-        tally.answered("a", record(deleted));
-        tally.answered("b", record(SECOND));
+        tally.responded("a", record(deleted));
+        tally.responded("b", record(SECOND));
         assertThat(tally.merged().values()).isEmpty();
         assertThat(tally.mergedRecord()).isEqualTo(record(deleted));
         assertThat(tally.repairPlan().stale()).containsExactly("b");
@@ -131,9 +131,9 @@ class ReadTallyTest {
     @Test
     void a_key_nobody_knows_is_an_answer_without_a_record() {
         ReadTally tally = tally(2, ConflictPolicy.LWW);
-        tally.answered("a", null);
-        tally.answered("b", Record.of(KEY, Versioned.empty()));
-        assertThat(tally.verdict()).isEqualTo(Verdict.MET);
+        tally.responded("a", null);
+        tally.responded("b", Record.of(KEY, Versioned.empty()));
+        assertThat(tally.verdict()).isEqualTo(Verdict.REACHED);
         assertThat(tally.merged().isEmpty()).isTrue();
         assertThat(tally.mergedRecord()).isNull();
         assertThat(tally.repairPlan()).isEqualTo(new RepairPlan(null, List.of(), List.of("a", "b")));
@@ -143,21 +143,21 @@ class ReadTallyTest {
     void a_failure_is_never_an_answer() {
         ReadTally tally = tally(2, ConflictPolicy.LWW);
         tally.failed("a");
-        tally.answered("b", null);
+        tally.responded("b", null);
         assertThat(tally.verdict()).isEqualTo(Verdict.PENDING);
         tally.failed("c");
         assertThat(tally.verdict()).isEqualTo(Verdict.IMPOSSIBLE);
         assertThat(tally.failedNodes()).containsExactly("a", "c");
         assertThat(tally.repairPlan().stale()).isEmpty();
-        tally.answered("c", record(FIRST));
-        assertThat(tally.verdict()).isEqualTo(Verdict.MET);
+        tally.responded("c", record(FIRST));
+        assertThat(tally.verdict()).isEqualTo(Verdict.REACHED);
     }
 
     @Test
     void the_first_answer_of_a_replica_counts() {
         ReadTally tally = tally(2, ConflictPolicy.LWW);
-        tally.answered("a", record(FIRST));
-        tally.answered("a", record(SECOND));
+        tally.responded("a", record(FIRST));
+        tally.responded("a", record(SECOND));
         tally.failed("a");
         assertThat(tally.verdict()).isEqualTo(Verdict.PENDING);
         assertThat(tally.merged()).isEqualTo(FIRST);
@@ -166,9 +166,9 @@ class ReadTallyTest {
     @Test
     void an_answer_after_the_merge_was_asked_for_joins_it() {
         ReadTally tally = tally(1, ConflictPolicy.LWW);
-        tally.answered("a", record(FIRST));
+        tally.responded("a", record(FIRST));
         assertThat(tally.mergedRecord()).isEqualTo(record(FIRST));
-        tally.answered("b", record(SECOND));
+        tally.responded("b", record(SECOND));
         assertThat(tally.mergedRecord()).isEqualTo(record(SECOND));
         assertThat(tally.repairPlan().stale()).containsExactly("a");
     }
@@ -185,8 +185,8 @@ class ReadTallyTest {
         assertThatThrownBy(tally::merged).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(tally::mergedRecord).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(tally::repairPlan).isInstanceOf(IllegalStateException.class);
-        assertThatThrownBy(() -> tally.answered("d", null)).isInstanceOf(IllegalStateException.class);
-        assertThatThrownBy(() -> tally.answered("a", Record.of("other key", FIRST)))
+        assertThatThrownBy(() -> tally.responded("d", null)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> tally.responded("a", Record.of("other key", FIRST)))
                 .isInstanceOf(IllegalStateException.class);
     }
 
@@ -213,7 +213,7 @@ class ReadTallyTest {
                 ReadTally tally = tally(3, policy);
                 for (String node : order) {
                     Versioned state = held.get(ABC.indexOf(node));
-                    tally.answered(node, state.isEmpty() ? null : decoded(record(state)));
+                    tally.responded(node, state.isEmpty() ? null : decoded(record(state)));
                     tally.repairPlan();
                 }
                 if (plan != null) {
@@ -226,7 +226,7 @@ class ReadTallyTest {
             }
             ReadTally repaired = tally(3, policy);
             for (String node : ABC) {
-                repaired.answered(node, plan.merged());
+                repaired.responded(node, plan.merged());
             }
             assertThat(repaired.repairPlan().stale()).isEmpty();
         });

@@ -20,13 +20,13 @@ class VoteTallyTest {
 
     @Test
     void a_clock_beyond_the_allowed_skew_ends_no_value() {
-        Record ending = Versions.ending("key", "a", NOW, "value", SKEW);
+        Record ending = Versions.expiring("key", "a", NOW, "value", SKEW);
         tally.count("a", new Vote.State(Optional.of(ending), NOW));
         tally.count("b", new Vote.State(Optional.of(ending), NOW + SKEW + 1));
-        assertThat(tally.isSettled()).isTrue();
+        assertThat(tally.isReadableWithoutWriteBack()).isTrue();
 
         tally.count("c", new Vote.State(Optional.of(ending), NOW + SKEW));
-        assertThat(tally.isSettled()).isFalse();
+        assertThat(tally.isReadableWithoutWriteBack()).isFalse();
     }
 
     @Test
@@ -34,10 +34,10 @@ class VoteTallyTest {
         HybridTimestamp far = HybridTimestamp.ofMillis(10 * NOW);
         tally.count("a", new Vote.Rejected(far));
         assertThat(tally.isOvertaken()).isFalse();
-        assertThat(tally.floor()).isEqualTo(HybridTimestamp.ZERO);
+        assertThat(tally.ballotToExceed()).isEqualTo(HybridTimestamp.ZERO);
 
         tally.count("b", new Vote.Rejected(far));
-        assertThat(tally.floor()).isEqualTo(far);
+        assertThat(tally.ballotToExceed()).isEqualTo(far);
     }
 
     @Test

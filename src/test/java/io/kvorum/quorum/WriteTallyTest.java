@@ -22,7 +22,7 @@ class WriteTallyTest {
         tally.acked("c");
         assertThat(tally.verdict()).isEqualTo(Verdict.PENDING);
         tally.acked("a");
-        assertThat(tally.verdict()).isEqualTo(Verdict.MET);
+        assertThat(tally.verdict()).isEqualTo(Verdict.REACHED);
         assertThat(tally.ackedBy()).containsExactly("a", "c");
         assertThat(tally.pending()).containsExactly("b");
         assertThat(tally.failedNodes()).isEmpty();
@@ -60,7 +60,7 @@ class WriteTallyTest {
         WriteTally tally = new WriteTally(ABC, 1);
         tally.acked("a");
         tally.failed("a");
-        assertThat(tally.verdict()).isEqualTo(Verdict.MET);
+        assertThat(tally.verdict()).isEqualTo(Verdict.REACHED);
         assertThat(tally.failedNodes()).isEmpty();
     }
 
@@ -73,7 +73,7 @@ class WriteTallyTest {
         tally.failed("c");
         assertThat(tally.verdict()).isEqualTo(Verdict.IMPOSSIBLE);
         tally.acked("c");
-        assertThat(tally.verdict()).isEqualTo(Verdict.MET);
+        assertThat(tally.verdict()).isEqualTo(Verdict.REACHED);
         assertThat(tally.failedNodes()).isEmpty();
     }
 
@@ -122,11 +122,11 @@ class WriteTallyTest {
             } else {
                 tally.failed(event.node());
             }
-            assertThat(tally.verdict() == Verdict.MET).isEqualTo(acked.size() >= required);
+            assertThat(tally.verdict() == Verdict.REACHED).isEqualTo(acked.size() >= required);
             assertThat(tally.verdict() == Verdict.IMPOSSIBLE)
                     .isEqualTo(tally.ackedBy().size() + tally.pending().size() < required);
-            assertThat(wasMet && tally.verdict() != Verdict.MET).isFalse();
-            wasMet = tally.verdict() == Verdict.MET;
+            assertThat(wasMet && tally.verdict() != Verdict.REACHED).isFalse();
+            wasMet = tally.verdict() == Verdict.REACHED;
             assertThat(tally.ackedBy())
                     .containsExactlyInAnyOrderElementsOf(acked)
                     .isSubsetOf(replicas);

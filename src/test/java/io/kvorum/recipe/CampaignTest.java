@@ -75,7 +75,7 @@ class CampaignTest {
         assertThat(told).containsExactly("+Ada", "-Ada", "+Bob", "-Bob", "+Ada", "-Ada");
         assertThat(tokens).isSorted().doesNotHaveDuplicates();
         time.advance(LockWatch.LINGER_MILLIS);
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 
     @Test
@@ -127,7 +127,7 @@ class CampaignTest {
         ada.close();
         time.advance(LockWatch.LINGER_MILLIS);
         assertThat(told).containsExactly("+Ada", "-Ada");
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 
     @Test
@@ -147,7 +147,7 @@ class CampaignTest {
         long patience = watching == Watching.WORKS ? 20 : 600;
         List<String> leaders = new ArrayList<>();
         Program program = cluster.program();
-        Observation observation = new Observation(
+        LeaderWatcher observation = new LeaderWatcher(
                 program.loop,
                 "job",
                 leader -> leaders.add(leader.map(Leader::holder).orElse("nobody")));
@@ -161,7 +161,7 @@ class CampaignTest {
 
         observation.close();
         time.advance(LockWatch.LINGER_MILLIS);
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 
     @Test

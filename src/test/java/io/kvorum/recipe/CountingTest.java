@@ -1,7 +1,7 @@
 package io.kvorum.recipe;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.MemoryKvClient;
@@ -23,7 +23,7 @@ class CountingTest {
     @Test
     void a_change_of_unknown_outcome_is_not_repeated() {
         cluster.plan(Fault.ANSWER_LOST);
-        failure(counter.incrementAndGet(), UnknownOutcomeException.class);
+        awaitFailure(counter.incrementAndGet(), UnknownOutcomeException.class);
         assertThat(await(counter.get())).isOne();
     }
 
@@ -40,7 +40,7 @@ class CountingTest {
                 counter.decrementAndGet());
         cluster.deliver();
         assertThat(await(Future.all(all)).list()).containsExactly(5L, 5L, false, true, 8L);
-        failure(overflow, ArithmeticException.class);
+        awaitFailure(overflow, ArithmeticException.class);
         assertThat(cluster.value()).isEqualTo(Value.json("8"));
     }
 
@@ -70,7 +70,7 @@ class CountingTest {
         Future<Long> overflow = counter.incrementAndGet();
         Future<Long> last = counter.addAndGet(-2);
         cluster.deliver();
-        failure(overflow, ArithmeticException.class);
+        awaitFailure(overflow, ArithmeticException.class);
         assertThat(await(last)).isEqualTo(Long.MAX_VALUE - 2);
     }
 

@@ -1,7 +1,7 @@
 package io.kvorum.recipe;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.KeyEntry;
@@ -72,9 +72,9 @@ class KvSessionStoreTest {
         Session slow = read();
         await(store.put(read().put("cart", 1)));
         await(store.put(slow));
-        assertThat(failure(store.put(slow.put("cart", 2)), IllegalStateException.class))
+        assertThat(awaitFailure(store.put(slow.put("cart", 2)), IllegalStateException.class))
                 .hasMessageContaining("another request");
-        failure(store.put(slow), IllegalStateException.class);
+        awaitFailure(store.put(slow), IllegalStateException.class);
         assertThat(read().data()).isEqualTo(Map.of("user", "Ada", "cart", 1));
     }
 
@@ -83,7 +83,7 @@ class KvSessionStoreTest {
         Session slow = read();
         await(store.delete(session.id()));
         await(store.put(slow));
-        failure(store.put(slow.put("cart", 2)), IllegalStateException.class);
+        awaitFailure(store.put(slow.put("cart", 2)), IllegalStateException.class);
         assertThat(await(store.size())).isZero();
     }
 
@@ -114,7 +114,7 @@ class KvSessionStoreTest {
         dying.plan(Fault.REQUEST_LATE, Fault.ANSWER_LOST);
         KvSessionStore sessions = KvSessionStore.create(NODE.vertx(), dying, "app");
         Session fresh = sessions.createSession(TIMEOUT).put("cart", 1);
-        failure(sessions.put(fresh), UnknownOutcomeException.class);
+        awaitFailure(sessions.put(fresh), UnknownOutcomeException.class);
         await(sessions.put(fresh));
         assertThat(await(sessions.get(fresh.id())).data()).containsEntry("cart", 1);
     }
@@ -152,7 +152,7 @@ class KvSessionStoreTest {
     @Test
     void of_siblings_the_newest_counts_and_the_next_put_settles_them(@TempDir Path elsewhere) {
         try (TestNodes nodes = new TestNodes(elsewhere).with("conflicts=siblings")) {
-            nodes.startUnmet("node1");
+            nodes.startWithoutAwaitingPeers("node1");
             KvClient client = KvClient.eventBus(nodes.vertx("node1"), "node1");
             KvSessionStore sessions = KvSessionStore.create(nodes.vertx("node1"), client, "app");
             String key = entry().key();

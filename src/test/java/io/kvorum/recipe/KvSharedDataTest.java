@@ -1,7 +1,7 @@
 package io.kvorum.recipe;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -163,7 +163,8 @@ public class KvSharedDataTest {
                         "map:unsafe:k",
                         new Value(named, "application/vnd.kvorum.cluster-serializable"),
                         PutOptions.DEFAULT));
-        assertThat(failure(map.get("k"), IllegalArgumentException.class)).hasCauseInstanceOf(ClassCastException.class);
+        assertThat(awaitFailure(map.get("k"), IllegalArgumentException.class))
+                .hasCauseInstanceOf(ClassCastException.class);
     }
 
     record Cart(String owner, Object content) implements Serializable {}
@@ -186,9 +187,9 @@ public class KvSharedDataTest {
         assertThat(await(all.get("coupon"))).isEqualTo(withCoupon);
         assertThatThrownBy(() -> carts.put("k", withCoupon)).hasMessageContaining("Coupon to allowedClasses");
         assertThatThrownBy(() -> carts.put("k", new Cart("Bob", new Object()))).hasMessageContaining("NotSerializable");
-        assertThat(failure(carts.get("coupon"), IllegalArgumentException.class))
+        assertThat(awaitFailure(carts.get("coupon"), IllegalArgumentException.class))
                 .hasMessageContaining("Coupon to allowedClasses");
-        assertThat(failure(map("carts").get("plain"), IllegalArgumentException.class))
+        assertThat(awaitFailure(map("carts").get("plain"), IllegalArgumentException.class))
                 .hasMessageContaining("Cart to allowedClasses");
     }
 
@@ -284,7 +285,7 @@ public class KvSharedDataTest {
 
     @Test
     void the_locks_of_vertx_keep_each_other_out() {
-        failure(shared.withLock("l", () -> shared.getLockWithTimeout("l", 0)), LockHeldException.class);
+        awaitFailure(shared.withLock("l", () -> shared.getLockWithTimeout("l", 0)), LockHeldException.class);
         assertThat(await(shared.lock("l").compose(lock -> lock.unlock().map(lock)))
                         .isHeld())
                 .isFalse();
@@ -356,7 +357,7 @@ public class KvSharedDataTest {
                 .atMost(Duration.ofMinutes(1))
                 .until(() -> lock.isComplete() || node.requests().size() > 3);
         node.failWith(FailureCode.NEEDS_LWW);
-        assertThat(failure(lock, KvClientException.class).code()).contains(FailureCode.NEEDS_LWW);
+        assertThat(awaitFailure(lock, KvClientException.class).code()).contains(FailureCode.NEEDS_LWW);
     }
 
     @Test
@@ -375,7 +376,7 @@ public class KvSharedDataTest {
                 .compose(vertx::undeploy));
         KvSharedData later = KvSharedData.create(vertx, cluster);
         await(later.lock("l"));
-        failure(later.getLockWithTimeout("l", 20), LockHeldException.class);
+        awaitFailure(later.getLockWithTimeout("l", 20), LockHeldException.class);
     }
 
     @Test

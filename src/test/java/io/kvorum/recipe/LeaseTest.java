@@ -1,7 +1,7 @@
 package io.kvorum.recipe;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.GetOptions;
@@ -67,7 +67,7 @@ class LeaseTest {
         assertThat(patient.result().token()).isGreaterThan(first.token());
         await(patient.result().release());
         assertThat(first.lost().isComplete()).isFalse();
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 
     @Test
@@ -91,7 +91,7 @@ class LeaseTest {
     @Test
     void one_who_gives_up_in_doubt_leaves_the_lock_free() {
         cluster.plan(Fault.ANSWER_LOST, Fault.ANSWER_LOST, Fault.ANSWER_LOST);
-        failure(take(0), UnknownOutcomeException.class);
+        awaitFailure(take(0), UnknownOutcomeException.class);
         assertThat(cluster.value()).isNull();
     }
 
@@ -102,7 +102,7 @@ class LeaseTest {
         time.advance(LEASE + MARGIN);
         taken();
         cluster.deliver();
-        failure(slow, LockHeldException.class);
+        awaitFailure(slow, LockHeldException.class);
     }
 
     @Test
@@ -132,13 +132,13 @@ class LeaseTest {
         Lease paused = taken();
         skew = MARGIN;
         time.clock().advanceMillis(LEASE - 1);
-        failure(take(0), LockHeldException.class);
+        awaitFailure(take(0), LockHeldException.class);
         time.clock().advanceMillis(1);
         assertThat(paused.isHeld()).isFalse();
         assertThat(taken().token()).isGreaterThan(paused.token());
 
         await(paused.release());
-        failure(take(0), LockHeldException.class);
+        awaitFailure(take(0), LockHeldException.class);
     }
 
     /** Moves the wall clocks of the holder and the cluster, but neither the monotonic clock nor the timers. */
@@ -214,12 +214,12 @@ class LeaseTest {
         await(lease.release());
         cluster.deliver();
         assertThat(cluster.value()).isNull();
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 
     private void assertFreeAfter(long millis) {
         time.clock().advanceMillis(millis - 1);
-        failure(take(0), LockHeldException.class);
+        awaitFailure(take(0), LockHeldException.class);
         time.clock().advanceMillis(1);
         assertThat(cluster.value()).isNull();
     }
@@ -231,7 +231,7 @@ class LeaseTest {
         time.advance(500);
         cluster.plan(ofRelease);
         await(lease.release());
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
         assertThat(await(LockKey.holder(cluster, "job"))).isEmpty();
         assertFreeAfter(1500);
     }
@@ -289,7 +289,7 @@ class LeaseTest {
         Future<Boolean> shortened = lease.extend(Duration.ofSeconds(1), Duration.ZERO);
         cluster.deliver();
         time.advance(1000);
-        failure(shortened, UnknownOutcomeException.class);
+        awaitFailure(shortened, UnknownOutcomeException.class);
         assertThat(lease.isHeld()).isFalse();
     }
 

@@ -66,7 +66,7 @@ class LockQueueTest {
         assertThat(served).isEqualTo(IntStream.range(0, 2000).boxed().toList());
         assertThat(requests).isEqualTo(3 * 2000);
         assertThat(timesUnused).isOne();
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 
     @Test

@@ -8,8 +8,8 @@ import io.kvorum.client.KeyEntry;
 import io.kvorum.client.ListOptions;
 import io.kvorum.client.PutOptions;
 import io.kvorum.released.Release;
+import io.kvorum.testing.ApiBaseline;
 import io.kvorum.testing.OneNode;
-import io.kvorum.testing.PublicList;
 import io.kvorum.version.Value;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -79,8 +79,8 @@ class PublicRecipesTest {
         JsonObject lock = await(shared.withLock("nightly", () -> NODE.client()
                 .get("lock:nightly")
                 .map(read -> new JsonObject(read.value().asText()))));
-        PublicList.members(lock).forEach(member -> stored.add("lock:nightly has " + member));
-        PublicList.mustBeAmong(stored, "recipes");
+        ApiBaseline.members(lock).forEach(member -> stored.add("lock:nightly has " + member));
+        ApiBaseline.assertStillOffered(stored, "recipes");
     }
 
     @ParameterizedTest

@@ -49,7 +49,7 @@ class WakeupsTest {
         waiter.result().release();
         time.advance(LockWatch.LINGER_MILLIS);
         assertThat(cluster.streams).isEmpty();
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 
     @ParameterizedTest

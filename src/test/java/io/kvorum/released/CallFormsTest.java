@@ -19,13 +19,13 @@ import io.kvorum.peer.Peers;
 import io.kvorum.peer.Wire;
 import io.kvorum.port.Entropy;
 import io.kvorum.protocol.FetchCodec;
-import io.kvorum.protocol.FetchCodec.Asked;
+import io.kvorum.protocol.FetchCodec.FetchItem;
 import io.kvorum.protocol.ForwardCodec;
 import io.kvorum.protocol.PurgeCodec;
 import io.kvorum.protocol.ReplicateCodec;
 import io.kvorum.protocol.TransferCodec;
 import io.kvorum.quorum.QuorumLevel;
-import io.kvorum.replication.Replicas.Held;
+import io.kvorum.replication.Replicas.DigestedRecord;
 import io.kvorum.replication.members.IncarnationMonitor;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.purge.PurgeRequest;
@@ -38,9 +38,9 @@ import io.kvorum.request.QuorumResult;
 import io.kvorum.request.RequestRules;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.ring.Placement;
-import io.kvorum.testing.ForgottenIncarnations;
-import io.kvorum.testing.ForgottenLevels;
 import io.kvorum.testing.ManualClock;
+import io.kvorum.testing.NoOpIncarnationStore;
+import io.kvorum.testing.NoOpLevelPorts;
 import io.kvorum.testing.Requests;
 import io.kvorum.testing.Rings;
 import io.kvorum.testing.Versions;
@@ -92,8 +92,8 @@ class CallFormsTest {
                 "node1",
                 members,
                 incarnations,
-                Rings.USUAL,
-                new ForgottenIncarnations(),
+                Rings.DEFAULT_QUORUM,
+                new NoOpIncarnationStore(),
                 entropy,
                 new ReadGate("node1"),
                 known -> {});
@@ -104,9 +104,9 @@ class CallFormsTest {
                 },
                 new PeerSettings(
                         "node1", "kv1:1", "kvorum", new Placement(3, 150), 1_000, 100, 1_000_000, () -> 1 << 20),
-                new Membership(members, Rings.USUAL, 8, saved -> Future.succeededFuture()),
+                new Membership(members, Rings.DEFAULT_QUORUM, 8, saved -> Future.succeededFuture()),
                 watch,
-                ForgottenLevels.watch("node1", members),
+                NoOpLevelPorts.monitor("node1", members),
                 new ManualClock(),
                 Runnable::run,
                 entropy);
@@ -135,31 +135,33 @@ class CallFormsTest {
         String request = LINE + "\n";
         assertThat(ReplicateCodec.encodeRequest(List.of(RECORD))).hasToString(request);
         assertThat(ReplicateCodec.decodeRequest(request.getBytes(UTF_8), 1, RULES)
-                        .good())
+                        .validRecords())
                 .containsExactly(RECORD);
 
         String answer = "{\"ok\":true}\n" + REFUSED;
-        assertThat(text(ReplicateCodec.encodeAnswer(List.of(Optional.empty(), Optional.of(refusal)))))
+        assertThat(text(ReplicateCodec.encodeResponse(List.of(Optional.empty(), Optional.of(refusal)))))
                 .isEqualTo(answer);
-        var results = ReplicateCodec.decodeAnswer(Buffer.buffer(answer), 2);
+        var results = ReplicateCodec.decodeResponse(Buffer.buffer(answer), 2);
         assertThat(results.get(0).succeeded()).isTrue();
         assertThat(results.get(1).cause()).hasMessage(refusal.getMessage());
     }
 
     @Test
     void keys_that_are_asked_for() {
-        List<Asked> asked =
-                List.of(new Asked("é\n", new Held(RECORD, DIGEST)), new Asked("a", null), new Asked("b", null));
+        List<FetchItem> asked = List.of(
+                new FetchItem("é\n", new DigestedRecord(RECORD, DIGEST)),
+                new FetchItem("a", null),
+                new FetchItem("b", null));
         String request = "{\"key\":\"é\\n\",\"digest\":\"00112233445566778899aabbccddeeff\"}\n\"a\"\n\"b\"\n";
         assertThat(FetchCodec.encodeRequest(asked)).hasToString(request);
         assertThat(FetchCodec.decodeRequest(request.getBytes(UTF_8), 3, RULES))
                 .containsExactly(new Wanted("é\n", DIGEST), new Wanted("a", null), new Wanted("b", null));
 
         String answer = "{\"same\":true}\nnull\n" + REFUSED;
-        assertThat(text(FetchCodec.encodeAnswer(
+        assertThat(text(FetchCodec.encodeResponse(
                         List.of(Found.SAME, Found.NOTHING, Found.NOTHING), Map.of(2, refusal))))
                 .isEqualTo(answer);
-        var results = FetchCodec.decodeAnswer(Buffer.buffer(answer), asked);
+        var results = FetchCodec.decodeResponse(Buffer.buffer(answer), asked);
         assertThat(results.get(0).result()).isEqualTo(RECORD);
         assertThat(results.get(1).succeeded()).isTrue();
         assertThat(results.get(2).cause()).hasMessage(refusal.getMessage());
@@ -185,8 +187,8 @@ class CallFormsTest {
                 new QuorumResult(3, 2, 3, List.of("node2", "node1"), true));
         String answer = "{\"timestamp\":\"1763846033123.00000\",\"n\":3,\"required\":2,\"asked\":3,"
                 + "\"nodes\":[\"node2\",\"node1\"],\"strict\":true}\n" + LINE;
-        assertThat(text(ForwardCodec.encodeAnswer(answered))).isEqualTo(answer);
-        assertThat(ForwardCodec.decodeAnswer(RECORD.key(), answer.getBytes(UTF_8)))
+        assertThat(text(ForwardCodec.encodeResponse(answered))).isEqualTo(answer);
+        assertThat(ForwardCodec.decodeResponse(RECORD.key(), answer.getBytes(UTF_8)))
                 .isEqualTo(answered);
     }
 

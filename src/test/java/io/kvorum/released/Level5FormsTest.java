@@ -14,8 +14,8 @@ import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
-import io.kvorum.protocol.Answerer.ByPart;
 import io.kvorum.protocol.PeerCall;
+import io.kvorum.protocol.PeerCallHandler.ViaBus;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.PingCodec;
 import io.kvorum.protocol.ReservedPurgeCodec;
@@ -100,14 +100,14 @@ class Level5FormsTest {
     static <M, Q, A> String exchange(PeerCall<Q, A> call, Class<M> message, Function<M, Q> content, List<String> lines)
             throws MalformedRecordException {
         @SuppressWarnings("unchecked") // These calls are answered with the type that their asker reads.
-        ByPart<A> answerer = (ByPart<A>) call.answerer();
+        ViaBus<A> answerer = (ViaBus<A>) call.handler();
         Q question =
                 content.apply(message.cast(answerer.reader().read(lines.get(1).getBytes(UTF_8), RULES, 0)));
         boolean isBinary = answerer.type().equals("application/octet-stream");
         Function<String, Buffer> body =
                 isBinary ? hex -> Buffer.buffer(HexFormat.of().parseHex(hex)) : Buffer::buffer;
         byte[] answer = answerer.writer()
-                .apply(call.answer().read(question, lines.size() > 2 ? body.apply(lines.get(2)) : null));
+                .apply(call.response().read(question, lines.size() > 2 ? body.apply(lines.get(2)) : null));
         return String.join(
                 "\n",
                 call.route().method() + " " + call.route().path(),

@@ -7,8 +7,8 @@ import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
-import io.kvorum.protocol.Answerer.ByPart;
 import io.kvorum.protocol.PeerCall;
+import io.kvorum.protocol.PeerCallHandler.ViaBus;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.StatusCodec;
 import io.kvorum.replication.paxos.voters.VoterCodec;
@@ -124,8 +124,8 @@ class Level6FormsTest {
 
     static <A> JsonObject answeredAgain(PeerCall<?, A> call, Buffer answer) throws MalformedRecordException {
         @SuppressWarnings("unchecked") // The call is answered with the type that its asker reads.
-        ByPart<A> answerer = (ByPart<A>) call.answerer();
-        return new JsonObject(text(answerer.writer().apply(call.answer().read(null, answer))));
+        ViaBus<A> answerer = (ViaBus<A>) call.handler();
+        return new JsonObject(text(answerer.writer().apply(call.response().read(null, answer))));
     }
 
     @Test
@@ -147,7 +147,7 @@ class Level6FormsTest {
     @Test
     void the_purge_horizon_of_the_release_is_read() throws IOException {
         Map<String, byte[]> files = PURGED.filesOf("node1");
-        PurgeHorizon horizon = PurgeFiles.recover(FaultyDisk.holding(files), PurgeHorizon.NONE, Assertions::fail);
+        PurgeHorizon horizon = PurgeFiles.recover(FaultyDisk.withFiles(files), PurgeHorizon.NONE, Assertions::fail);
         assertThat(horizon.tombstonesMillis())
                 .isPositive()
                 .isEqualTo(new JsonObject(text(files.get("purged.json"))).getLong("tombstonesMillis"));

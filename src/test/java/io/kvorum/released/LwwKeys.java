@@ -59,7 +59,7 @@ public final class LwwKeys extends SampleKeys {
     }
 
     private interface Write {
-        Http.Answer send(String url, String w);
+        Http.Response send(String url, String w);
     }
 
     private static Write put(String query, String body, String... headers) {
@@ -83,7 +83,7 @@ public final class LwwKeys extends SampleKeys {
     }
 
     /** Asks again while nothing was applied: voters take a moment to follow the members. */
-    static Http.Answer served(Callable<Http.Answer> request) {
+    static Http.Response served(Callable<Http.Response> request) {
         return await().atMost(PATIENCE)
                 .pollDelay(Duration.ZERO)
                 .pollInSameThread()
@@ -101,7 +101,7 @@ public final class LwwKeys extends SampleKeys {
         for (Sample sample : SAMPLES) {
             for (Write write : sample.writes()) {
                 String url = url(nodes.get(next++ % nodes.size()), set + sample.key());
-                Http.Answer answer = served(() -> write.send(url, w));
+                Http.Response answer = served(() -> write.send(url, w));
                 assertThat(answer.status()).as("%s: %s", url, answer.body()).isEqualTo(200);
             }
         }
@@ -111,7 +111,7 @@ public final class LwwKeys extends SampleKeys {
     public void assertFound(String set, NodeApi node) {
         for (Sample sample : SAMPLES) {
             String url = url(node, set + sample.key());
-            Http.Answer answer = served(() -> Http.get(url + "?raw&r=all"));
+            Http.Response answer = served(() -> Http.get(url + "?raw&r=all"));
             assertThat(answer.status()).as("%s: %s", url, answer.body()).isEqualTo(sample.found() == null ? 404 : 200);
             if (sample.found() != null) {
                 assertThat(answer.body()).as(url).isEqualTo(sample.found());
@@ -121,7 +121,7 @@ public final class LwwKeys extends SampleKeys {
                         .startsWith(sample.found().equals(WORLD) ? "text/plain" : "application/json");
             }
         }
-        Http.Answer listed = served(() -> Http.get(node.base().resolve("/kv?prefix=") + NodeApi.encode(set)));
+        Http.Response listed = served(() -> Http.get(node.base().resolve("/kv?prefix=") + NodeApi.encode(set)));
         assertThat(listed.json().getJsonArray("keys"))
                 .extracting(entry -> ((JsonObject) entry).getString("key"))
                 .isEqualTo(lasting(set));

@@ -36,7 +36,7 @@ final class MemoryStore implements StorageListener {
 
     /** One that opens these files. */
     MemoryStore(String node, Map<String, byte[]> files) {
-        disk = FaultyDisk.holding(files);
+        disk = FaultyDisk.withFiles(files);
         StorageEngine.open(
                 new StoragePorts(disk, background, clock, scheduler, () -> 0x00112233aabbccddL),
                 settings(node),

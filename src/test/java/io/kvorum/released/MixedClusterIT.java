@@ -87,11 +87,11 @@ class MixedClusterIT {
         ObjectNode document = JsonNodeFactory.instance.objectNode();
         document.putArray("value");
         assertThat(List.of(
-                        node.ask("/kv"),
+                        node.getPath("/kv"),
                         node.put("new", "v", "?ttl=1h"),
                         node.get("new", "?r=linearizable"),
                         node.call("PUT", "/kv/new", document, PATIENCE)))
-                .extracting(NodeApi.Answer::code)
+                .extracting(NodeApi.Response::code)
                 .containsOnly("level_not_reached");
     }
 
@@ -217,7 +217,7 @@ class MixedClusterIT {
             } else {
                 assertThat(List.of(cluster.api(1), cluster.api(2)))
                         .as("neither build ignores a delimiter")
-                        .extracting(node -> node.ask("/kv?delimiter=/").code())
+                        .extracting(node -> node.getPath("/kv?delimiter=/").code())
                         .containsExactly("invalid_request", "level_not_reached");
                 assertAddsAndTakesAreRefused(cluster.api(1), "invalid_request");
                 assertAddsAndTakesAreRefused(cluster.api(2), "level_not_reached");

@@ -2,7 +2,7 @@ package io.kvorum.released;
 
 import io.kvorum.process.LocalNodes;
 import io.kvorum.testing.NodeApi;
-import io.kvorum.testing.NodeApi.Answer;
+import io.kvorum.testing.NodeApi.Response;
 import io.kvorum.version.ConflictPolicy;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -48,7 +48,7 @@ public abstract class SampleKeys {
     /** Whether these nodes themselves hold a set, and the same of it; reads nothing, which might bring them together. */
     boolean isHeldAlike(String set, List<NodeApi> nodes) {
         return lasting(set).stream().allMatch(key -> {
-            Set<Answer> held = new HashSet<>();
+            Set<Response> held = new HashSet<>();
             nodes.forEach(node -> held.add(node.fetch(key)));
             return held.size() == 1 && held.iterator().next().status() == 200;
         });

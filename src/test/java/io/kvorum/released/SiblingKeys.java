@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvorum.testing.NodeApi;
-import io.kvorum.testing.NodeApi.Answer;
+import io.kvorum.testing.NodeApi.Response;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Value;
 import java.time.Duration;
@@ -93,7 +93,7 @@ final class SiblingKeys extends SampleKeys {
             body.put("contentType", value.contentType());
         }
         String method = value == null ? "DELETE" : "PUT";
-        Answer answer = node.call(method, "/kv/" + NodeApi.encode(key) + "?w=" + w, body, PATIENCE);
+        Response answer = node.call(method, "/kv/" + NodeApi.encode(key) + "?w=" + w, body, PATIENCE);
         assertThat(answer.status())
                 .as("%s of %s: %s", method, key, answer.text())
                 .isEqualTo(200);
@@ -104,7 +104,7 @@ final class SiblingKeys extends SampleKeys {
     public void assertFound(String set, NodeApi node) {
         for (Sample sample : SAMPLES) {
             String key = set + sample.key();
-            Answer answer = node.get(key, "?r=all");
+            Response answer = node.get(key, "?r=all");
             List<Value> values = new ArrayList<>();
             if (answer.status() == 300) {
                 answer.body().path("siblings").forEach(sibling -> values.add(value(sibling)));

@@ -117,7 +117,7 @@ record StoredNodes(Release build, int nodes, boolean killed, boolean onDisk) {
     /** Leaves an elected layout and a promise floor in the files. Nodes purge a deleted reserved key only after a minute. */
     private void moveAndPurge(LocalNodes cluster, Path scratch) {
         String layout = cluster.api(1).base() + "/cluster/layout";
-        Http.Answer plan = LwwKeys.served(() -> Http.post(layout, JsonObject.of("w", nodes)));
+        Http.Response plan = LwwKeys.served(() -> Http.post(layout, JsonObject.of("w", nodes)));
         assertThat(plan.status()).as(plan.body()).isEqualTo(200);
         Path floor = scratch.resolve(LocalNode.DATA).resolve("node1/floor.json");
         await().atMost(PATIENCE)

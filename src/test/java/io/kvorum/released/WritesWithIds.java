@@ -19,19 +19,19 @@ final class WritesWithIds {
     }
 
     /** Returns the responses to the first attempts. */
-    static List<Http.Answer> write(String set, NodeApi node) {
+    static List<Http.Response> write(String set, NodeApi node) {
         assertThat(Http.put(url(node, set, "ticket") + "?w=all", "first").status())
                 .isEqualTo(200);
         String time = await().atMost(Duration.ofMinutes(1))
                 .until(() -> Http.get(url(node, set, "id")).header("X-Kvorum-Time"), Objects::nonNull);
         String id = time + "-shop7";
-        List<Http.Answer> answers = send(set, node, id + "&first=true");
-        assertThat(answers).extracting(Http.Answer::status).containsOnly(200);
+        List<Http.Response> answers = send(set, node, id + "&first=true");
+        assertThat(answers).extracting(Http.Response::status).containsOnly(200);
         assertThat(Http.put(url(node, set, "id") + "?w=all", id).status()).isEqualTo(200);
         return answers;
     }
 
-    private static List<Http.Answer> send(String set, NodeApi node, String id) {
+    private static List<Http.Response> send(String set, NodeApi node, String id) {
         String query = "?w=all&id=" + id;
         return List.of(
                 LwwKeys.served(() -> Http.patch(url(node, set, "count") + query + "&add=2")),
@@ -39,8 +39,8 @@ final class WritesWithIds {
                 LwwKeys.served(() -> Http.put(url(node, set, "lock") + query, "mine", "If-None-Match", "*")));
     }
 
-    private static List<Http.Answer> repeat(String set, NodeApi node) {
-        List<Http.Answer> answers = send(set, node, value(node, set, "id"));
+    private static List<Http.Response> repeat(String set, NodeApi node) {
+        List<Http.Response> answers = send(set, node, value(node, set, "id"));
         assertThat(value(node, set, "count")).isEqualTo("2");
         return answers;
     }
@@ -56,7 +56,7 @@ final class WritesWithIds {
         assertThat(results(repeat(set, second))).isEqualTo(results);
     }
 
-    private static List<String> results(List<Http.Answer> answers) {
+    private static List<String> results(List<Http.Response> answers) {
         return answers.stream()
                 .map(answer -> answer.status() + " " + answer.json().getValue("value") + " " + answer.header("ETag"))
                 .toList();
@@ -64,6 +64,6 @@ final class WritesWithIds {
 
     /** Repeats writes of long ago. Their receipts may have expired, but none may be applied again or reported as refused. */
     static void assertNotAppliedAgain(String set, NodeApi node) {
-        assertThat(repeat(set, node)).extracting(Http.Answer::status).isSubsetOf(200, 504);
+        assertThat(repeat(set, node)).extracting(Http.Response::status).isSubsetOf(200, 504);
     }
 }

@@ -63,7 +63,7 @@ public final class CoordinatorFixture {
 
     static CoordinatorFixture of(int n, int w, int r, RepairMode repair) {
         List<String> members = List.of("node1", "node2", "node3");
-        String key = Keys.heldBy(Rings.of(1, members, Ring.DEFAULT_VNODES), "node1", "node2", "node3");
+        String key = Keys.withReplicas(Rings.of(1, members, Ring.DEFAULT_VNODES), "node1", "node2", "node3");
         return new CoordinatorFixture("node1", new QuorumSpec(n, w, r), repair, members, key);
     }
 
@@ -81,7 +81,7 @@ public final class CoordinatorFixture {
     /** A coordinator, node4, of a key that node1, node2, node3 hold, in this order. */
     static CoordinatorFixture outsider() {
         List<String> members = List.of("node1", "node2", "node3", "node4");
-        String key = Keys.heldBy(Rings.of(1, members, Ring.DEFAULT_VNODES), "node1", "node2", "node3");
+        String key = Keys.withReplicas(Rings.of(1, members, Ring.DEFAULT_VNODES), "node1", "node2", "node3");
         return new CoordinatorFixture("node4", new QuorumSpec(3, 2, 2), RepairMode.ASYNC, members, key);
     }
 
@@ -94,7 +94,7 @@ public final class CoordinatorFixture {
     }
 
     WriteRequest request(QuorumLevel w, long millis, boolean forwarded) {
-        return Requests.write(key, Value.text("value"), null, w, time.nanosIn(millis), forwarded);
+        return Requests.write(key, Value.text("value"), null, w, time.deadlineAfter(millis), forwarded);
     }
 
     Future<ReadAnswer> read() {
@@ -102,7 +102,7 @@ public final class CoordinatorFixture {
     }
 
     Future<ReadAnswer> read(QuorumLevel r) {
-        return coordinator.read(Requests.read(key, r, time.nanosIn(DEADLINE)));
+        return coordinator.read(Requests.read(key, r, time.deadlineAfter(DEADLINE)));
     }
 
     /** The code that the request failed with; an AssertionError when it did not, or not yet. */

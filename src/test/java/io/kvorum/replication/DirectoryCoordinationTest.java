@@ -10,11 +10,11 @@ import io.kvorum.request.ListRequest;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.ring.Ring;
+import io.kvorum.testing.ListingOracle;
 import io.kvorum.testing.NoPaxos;
 import io.kvorum.testing.RecordedEvents;
 import io.kvorum.testing.Rings;
 import io.kvorum.testing.Seeds;
-import io.kvorum.testing.SlowDirectory;
 import io.kvorum.testing.Versions;
 import io.kvorum.testing.VirtualTime;
 import io.kvorum.version.ConflictPolicy;
@@ -57,7 +57,7 @@ class DirectoryCoordinationTest {
                             () -> 100_000_000,
                             Retention.FOR_EVER),
                     new ReplicationPorts(replicas, time.clock(), time.scheduler(), new RecordedEvents()),
-                    () -> new Layout(ring, Rings.USUAL),
+                    () -> new Layout(ring, Rings.DEFAULT_QUORUM),
                     null,
                     new NoPaxos(),
                     new LargeReads(() -> Long.MAX_VALUE));
@@ -85,7 +85,7 @@ class DirectoryCoordinationTest {
 
         Future<ListAnswer> page(Directory directory, String readable, String after, int limit) {
             RequestOptions options = RequestOptions.NONE.with(RequestFields.PREFIX, readable);
-            return coordinator.list(new ListRequest(options, after, limit, time.nanosIn(2_000), directory));
+            return coordinator.list(new ListRequest(options, after, limit, time.deadlineAfter(2_000), directory));
         }
 
         /** All entries, page by page. */
@@ -203,7 +203,7 @@ class DirectoryCoordinationTest {
             live.removeIf(key -> !key.startsWith(readable));
 
             assertThat(any.list(directory, readable, after, 1 + random.nextInt(random.nextBoolean() ? 2 : 30)))
-                    .isEqualTo(SlowDirectory.names(live, directory.prefix(), directory.delimiter(), after));
+                    .isEqualTo(ListingOracle.names(live, directory.prefix(), directory.delimiter(), after));
         });
     }
 

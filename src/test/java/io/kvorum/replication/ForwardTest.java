@@ -27,7 +27,7 @@ class ForwardTest {
         Future<WriteAnswer> write = node4.write();
         WriteAnswer answer = new WriteAnswer(
                 node4.key, Versioned.empty(), HybridTimestamp.ZERO, new QuorumResult(3, 2, 3, List.of("node1"), true));
-        node4.replicas.answerForward(answer);
+        node4.replicas.completeForward(answer);
 
         assertThat(write.result()).isSameAs(answer);
         assertThat(node4.replicas.forwardedTo()).containsExactly("node1");
@@ -86,9 +86,9 @@ class ForwardTest {
     }
 
     private static Future<WriteAnswer> delete(CoordinatorFixture node, FailureCode refusal, boolean forwarded) {
-        node.replicas.mintEndsWith(Future.failedFuture(new KvorumException(refusal, "full")));
+        node.replicas.stubMint(Future.failedFuture(new KvorumException(refusal, "full")));
         return node.coordinator.write(
-                Requests.write(node.key, null, null, null, node.time.nanosIn(DEADLINE), forwarded));
+                Requests.write(node.key, null, null, null, node.time.deadlineAfter(DEADLINE), forwarded));
     }
 
     @ParameterizedTest
@@ -100,7 +100,7 @@ class ForwardTest {
         assertThat(node1.replicas.forwardedTo()).containsExactly("node2", "node3");
         WriteAnswer answer = new WriteAnswer(
                 node1.key, Versioned.empty(), HybridTimestamp.ZERO, new QuorumResult(3, 2, 3, List.of("node3"), true));
-        node1.replicas.answerForward(answer);
+        node1.replicas.completeForward(answer);
         assertThat(deleted.result()).isSameAs(answer);
     }
 
@@ -116,7 +116,7 @@ class ForwardTest {
     @Test
     void a_value_that_a_full_replica_refuses_is_not_passed_on() {
         CoordinatorFixture node1 = CoordinatorFixture.of(3, 2, 2);
-        node1.replicas.mintEndsWith(Future.failedFuture(new KvorumException(FailureCode.MEMORY_FULL, "full")));
+        node1.replicas.stubMint(Future.failedFuture(new KvorumException(FailureCode.MEMORY_FULL, "full")));
         assertThat(failure(node1.write())).isEqualTo(FailureCode.MEMORY_FULL);
         assertThat(node1.replicas.forwardedTo()).isEmpty();
     }

@@ -38,7 +38,7 @@ class ForwarderTest {
     private final Promise<WriteAnswer> resultHere = Promise.promise();
 
     private WriteRequest add(RequestOptions options) {
-        return WriteRequest.patch("visits", options, time.nanosIn(DEADLINE));
+        return WriteRequest.patch("visits", options, time.deadlineAfter(DEADLINE));
     }
 
     private Future<WriteAnswer> forwardOrRun(WriteRequest request, String... nodes) {
@@ -123,7 +123,7 @@ class ForwarderTest {
 
     @Test
     void plain_write_is_not_repeated() {
-        WriteRequest put = WriteRequest.put("k", Value.text("v"), RequestOptions.NONE, time.nanosIn(DEADLINE));
+        WriteRequest put = WriteRequest.put("k", Value.text("v"), RequestOptions.NONE, time.deadlineAfter(DEADLINE));
         Future<WriteAnswer> write = forwarder.forward(put, List.of("node1", "node2"), null);
         replicas.failForward(FailureCode.OUTCOME_UNKNOWN);
 

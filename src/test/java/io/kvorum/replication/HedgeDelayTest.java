@@ -17,21 +17,21 @@ class HedgeDelayTest {
 
     private void answers(String node, int count, long millis) {
         for (int i = 0; i < count; i++) {
-            hedgeDelay.answered(node, TimeUnit.MILLISECONDS.toNanos(millis));
+            hedgeDelay.responded(node, TimeUnit.MILLISECONDS.toNanos(millis));
         }
     }
 
     @Test
     void nothing_is_late_before_anything_is_known() {
         answers("node2", 31, 900);
-        assertThat(hedgeDelay.patienceMillis()).isEqualTo(Long.MAX_VALUE);
+        assertThat(hedgeDelay.delayMillis()).isEqualTo(Long.MAX_VALUE);
         assertThat(hedgeDelay.isSlow("node2")).isFalse();
     }
 
     @Test
     void patience_is_twice_what_is_usual() {
         answers("node2", 256, 40);
-        isTwice(40, hedgeDelay.patienceMillis());
+        isTwice(40, hedgeDelay.delayMillis());
     }
 
     @Test
@@ -39,7 +39,7 @@ class HedgeDelayTest {
         answers("node2", 246, 40);
         answers("node3", 2, 900);
         answers("node2", 8, 40);
-        isTwice(40, hedgeDelay.patienceMillis());
+        isTwice(40, hedgeDelay.delayMillis());
     }
 
     @Test
@@ -48,31 +48,31 @@ class HedgeDelayTest {
         for (int i = 0; i < 256; i++) {
             answers("node2", 1, 70);
         }
-        isTwice(70, hedgeDelay.patienceMillis());
+        isTwice(70, hedgeDelay.delayMillis());
         answers("node2", 256, 10);
-        isTwice(10, hedgeDelay.patienceMillis());
+        isTwice(10, hedgeDelay.delayMillis());
     }
 
     @Test
     void patience_has_its_limits() {
         answers("node2", 64, 0);
-        assertThat(hedgeDelay.patienceMillis()).isEqualTo(5);
+        assertThat(hedgeDelay.delayMillis()).isEqualTo(5);
         HedgeDelay slow = new HedgeDelay(MAX);
         for (int i = 0; i < 32; i++) {
-            slow.answered("node2", TimeUnit.MILLISECONDS.toNanos(900));
+            slow.responded("node2", TimeUnit.MILLISECONDS.toNanos(900));
         }
-        assertThat(slow.patienceMillis()).isEqualTo(MAX);
+        assertThat(slow.delayMillis()).isEqualTo(MAX);
     }
 
     @Test
     void a_replica_is_slow_when_it_is_late_three_times_in_a_row_and_no_longer_once_it_is_in_time() {
         answers("node2", 64, 1);
-        hedgeDelay.late("node3");
-        hedgeDelay.late("node3");
+        hedgeDelay.recordLate("node3");
+        hedgeDelay.recordLate("node3");
         assertThat(hedgeDelay.isSlow("node3")).isFalse();
         answers("node3", 1, 1);
-        hedgeDelay.late("node3");
-        hedgeDelay.late("node3");
+        hedgeDelay.recordLate("node3");
+        hedgeDelay.recordLate("node3");
         answers("node3", 1, 500);
         assertThat(hedgeDelay.isSlow("node3")).isTrue();
         assertThat(hedgeDelay.isSlow("node2")).isFalse();
@@ -85,6 +85,6 @@ class HedgeDelayTest {
     void what_a_slow_replica_takes_does_not_become_usual() {
         answers("node2", 256, 1);
         answers("node3", 1_000, 500);
-        assertThat(hedgeDelay.patienceMillis()).isEqualTo(5);
+        assertThat(hedgeDelay.delayMillis()).isEqualTo(5);
     }
 }

@@ -72,8 +72,8 @@ public final class InstantReplicas implements Replicas {
     }
 
     /** The record with the digest by which it is compared. */
-    public static Held held(Record record) {
-        return new Held(record, new RecordDigest(record.hashCode(), 0));
+    public static DigestedRecord held(Record record) {
+        return new DigestedRecord(record, new RecordDigest(record.hashCode(), 0));
     }
 
     public void put(String node, Record record) {
@@ -84,7 +84,7 @@ public final class InstantReplicas implements Replicas {
         List<Record> left = List.copyOf(
                 held.get(self).tailMap(cursor == null ? "" : cursor, false).values());
         List<Record> looked = left.subList(0, Math.min(left.size(), PAGE));
-        List<Held> page = looked.stream()
+        List<DigestedRecord> page = looked.stream()
                 .filter(record -> wanted == null || wanted.test(record.key()))
                 .map(InstantReplicas::held)
                 .toList();
@@ -100,14 +100,14 @@ public final class InstantReplicas implements Replicas {
     }
 
     @Override
-    public Future<Look> look(String key, long maxBytes, boolean digested, long deadlineNanos) {
+    public Future<Lookup> lookup(String key, long maxBytes, boolean digested, long deadlineNanos) {
         Record record = held.get(self).get(key);
         RecordDigest digest = record == null ? null : new RecordDigest(record.hashCode(), 0);
-        return Future.succeededFuture(gateClosed ? Look.UNKNOWN : new Look(true, record, digest, 0));
+        return Future.succeededFuture(gateClosed ? Lookup.UNKNOWN : new Lookup(true, record, digest, 0));
     }
 
     @Override
-    public Future<Record> fetch(String node, String key, Held own, long deadlineNanos) {
+    public Future<Record> fetch(String node, String key, DigestedRecord own, long deadlineNanos) {
         atEachFetch.accept(key);
         return unlessFailing(node, held.get(node).get(key));
     }

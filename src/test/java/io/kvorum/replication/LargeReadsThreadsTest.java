@@ -10,11 +10,11 @@ class LargeReadsThreadsTest {
     @Tag("long")
     void a_read_that_waits_is_seen_by_other_threads() throws InterruptedException {
         LargeReads reads = new LargeReads(() -> 1);
-        reads.enter(1);
-        Threads.requireSeen(
+        reads.enqueue(1);
+        Threads.assertVisible(
                 () -> {
                     while (reads.waiting() == 0) {}
                 },
-                () -> reads.enter(1));
+                () -> reads.enqueue(1));
     }
 }

@@ -40,7 +40,7 @@ class ListCoordinationTest {
                     () -> 100_000_000,
                     Retention.FOR_EVER),
             new ReplicationPorts(replicas, time.clock(), time.scheduler(), new RecordedEvents()),
-            () -> new Layout(ring, Rings.USUAL),
+            () -> new Layout(ring, Rings.DEFAULT_QUORUM),
             null,
             new NoPaxos(),
             new LargeReads(() -> Long.MAX_VALUE));
@@ -53,7 +53,7 @@ class ListCoordinationTest {
 
     private Future<ListAnswer> list(RequestOptions options, String after, int limit) {
         replicas.atEachFetch = read::add;
-        return coordinator.list(new ListRequest(options, after, limit, time.nanosIn(2_000)));
+        return coordinator.list(new ListRequest(options, after, limit, time.deadlineAfter(2_000)));
     }
 
     private static List<String> keys(Future<ListAnswer> page) {
@@ -81,7 +81,7 @@ class ListCoordinationTest {
         replicas.atEachFetch = read::add;
         RequestOptions values = RequestOptions.NONE.with(RequestFields.VALUES, true);
         return coordinator
-                .list(new ListRequest(values, null, 9, time.nanosIn(2_000), null, new KnownVersions(known, upTo)))
+                .list(new ListRequest(values, null, 9, time.deadlineAfter(2_000), null, new KnownVersions(known, upTo)))
                 .result();
     }
 
@@ -135,7 +135,7 @@ class ListCoordinationTest {
     @Test
     void with_values_one_replica_is_asked_for_each_and_siblings_are_shown_together() {
         put("one", "v");
-        Record two = Versions.beside(
+        Record two = Versions.mergedAsSiblings(
                 Versions.first("two", "node1@1", 1_000, "left"), Versions.first("two", "node2@1", 1_500, "right!"));
         replicas.held.keySet().forEach(node -> replicas.put(node, two));
 
@@ -219,7 +219,7 @@ class ListCoordinationTest {
     }
 
     private Future<ListAnswer> partialListOfTenSeconds() {
-        return coordinator.list(new ListRequest(PARTIAL, null, 9, time.nanosIn(10_000)));
+        return coordinator.list(new ListRequest(PARTIAL, null, 9, time.deadlineAfter(10_000)));
     }
 
     @Test
@@ -254,7 +254,7 @@ class ListCoordinationTest {
         Ring after = Rings.of(2, List.of("node1", "node2", "node3"), Ring.DEFAULT_VNODES);
         replicas.atEachFetch = key -> ring = after;
 
-        assertThat(keys(coordinator.list(new ListRequest(RequestOptions.NONE, null, 9, time.nanosIn(2_000)))))
+        assertThat(keys(coordinator.list(new ListRequest(RequestOptions.NONE, null, 9, time.deadlineAfter(2_000)))))
                 .containsExactly("k");
         assertThat(replicas.lists).as("two members, asked twice").isEqualTo(4);
     }

@@ -41,7 +41,7 @@ class ListTallyTest {
     }
 
     private static ListTally ofThree() {
-        return new ListTally("node1", new Layout(THREE, Rings.USUAL), QuorumSpec::r);
+        return new ListTally("node1", new Layout(THREE, Rings.DEFAULT_QUORUM), QuorumSpec::r);
     }
 
     @Test
@@ -97,7 +97,7 @@ class ListTallyTest {
 
     @Test
     void all_members_but_n_minus_r_must_answer() {
-        ListTally tally = new ListTally("node1", new Layout(FIVE, Rings.USUAL), QuorumSpec::r);
+        ListTally tally = new ListTally("node1", new Layout(FIVE, Rings.DEFAULT_QUORUM), QuorumSpec::r);
         for (String node : List.of("node1", "node2", "node3")) {
             tally.answered(node, held(null));
             assertThat(tally.isMet()).as(node).isFalse();
@@ -117,9 +117,9 @@ class ListTallyTest {
 
     @Test
     void who_still_receives_ranges_counts_only_for_the_keys_that_it_had_before() {
-        String kept = Keys.heldBy(FIVE, "node1", "node2", "node3");
+        String kept = Keys.withReplicas(FIVE, "node1", "node2", "node3");
         KeysResponse receiving = new KeysResponse(new ListedPage(List.of(), null), Rings.members());
-        ListTally tally = new ListTally("node1", new Layout(FIVE, Rings.USUAL), QuorumSpec::r);
+        ListTally tally = new ListTally("node1", new Layout(FIVE, Rings.DEFAULT_QUORUM), QuorumSpec::r);
         tally.answered("node1", receiving);
         for (String node : List.of("node2", "node3", "node4")) {
             tally.answered(node, held(null, kept));
@@ -134,8 +134,8 @@ class ListTallyTest {
 
     @Test
     void what_only_former_replicas_have_is_not_listed() {
-        String key = Keys.heldBy(FIVE, "node1", "node2", "node3");
-        ListTally tally = new ListTally("node1", new Layout(FIVE, Rings.USUAL), QuorumSpec::r);
+        String key = Keys.withReplicas(FIVE, "node1", "node2", "node3");
+        ListTally tally = new ListTally("node1", new Layout(FIVE, Rings.DEFAULT_QUORUM), QuorumSpec::r);
         for (String node : FIVE.nodes()) {
             tally.answered(node, node.equals("node4") ? held(null, key) : held(null));
         }

@@ -53,21 +53,21 @@ class MovedReplicasTest {
         return new Coordinator(
                 settings,
                 ports,
-                () -> new Layout(ring, Rings.USUAL),
+                () -> new Layout(ring, Rings.DEFAULT_QUORUM),
                 hintedHandoff,
                 new NoPaxos(),
                 new LargeReads(settings.readBytes()));
     }
 
     private Future<WriteAnswer> write() {
-        return coordinator.write(Requests.write(key, Value.text("v"), null, null, time.nanosIn(2_000), false));
+        return coordinator.write(Requests.write(key, Value.text("v"), null, null, time.deadlineAfter(2_000), false));
     }
 
     @Test
     void write_acked_by_enough_of_the_new_replicas_is_acked_at_once() {
         Future<WriteAnswer> write = write();
         ring = after;
-        replicas.selfIsDurable();
+        replicas.completeLocalSync();
         replicas.ack("node2");
         assertThat(write.result().quorumResult().nodes()).containsExactly("node1", "node2");
     }
@@ -76,12 +76,12 @@ class MovedReplicasTest {
     void write_acked_by_a_replica_that_is_none_any_more_waits_for_a_new_one() {
         Future<WriteAnswer> write = write();
         ring = after;
-        replicas.selfIsDurable();
+        replicas.completeLocalSync();
         replicas.ack("node3");
         assertThat(write.isComplete()).isFalse();
         replicas.ack("node4");
         assertThat(write.result().quorumResult().nodes()).containsExactly("node4", "node1");
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 
     @Test
@@ -100,7 +100,7 @@ class MovedReplicasTest {
     void write_that_the_new_replicas_do_not_take_is_unknown() {
         Future<WriteAnswer> write = write();
         ring = after;
-        replicas.selfIsDurable();
+        replicas.completeLocalSync();
         replicas.ack("node3");
         replicas.failStore("node4", FailureCode.UNAVAILABLE);
         replicas.failStore("node2", FailureCode.UNAVAILABLE);
@@ -110,14 +110,14 @@ class MovedReplicasTest {
     @Test
     void read_answered_by_old_replicas_asks_the_new_ones() {
         Record record = Versions.first(key, "node4@1", 1, "v");
-        Future<ReadAnswer> read = coordinator.read(Requests.read(key, null, time.nanosIn(2_000)));
+        Future<ReadAnswer> read = coordinator.read(Requests.read(key, null, time.deadlineAfter(2_000)));
         ring = after;
-        replicas.answer("node1", null);
-        replicas.answer("node2", null);
+        replicas.completeFetch("node1", null);
+        replicas.completeFetch("node2", null);
         assertThat(read.isComplete()).isFalse();
-        replicas.answer("node1", null);
+        replicas.completeFetch("node1", null);
         replicas.failFetch("node4", FailureCode.NOT_READY);
-        replicas.answer("node2", record);
+        replicas.completeFetch("node2", record);
         assertThat(Versions.text(read.result().versioned())).isEqualTo("v");
     }
 }

@@ -118,7 +118,7 @@ class RandomFaultsTest {
             heal();
             KEYS.forEach(this::check);
             history.verify();
-            assertThat(cluster.settle(REST_MILLIS)).as("all timers ended").isTrue();
+            assertThat(cluster.runUntilIdle(REST_MILLIS)).as("all timers ended").isTrue();
         }
 
         private void write(String textOrNull) {
@@ -169,12 +169,12 @@ class RandomFaultsTest {
                 case 2 -> cluster.firewall().pause(node);
                 case 3 -> cluster.firewall().resume(node);
                 case 4 -> cluster.firewall().mute(node);
-                case 5 -> cluster.firewall().slow(node, random.nextInt(1_500));
-                case 6 -> cluster.firewall().cut(List.of(List.of(node), others(node)));
-                case 7 -> cluster.store(node).full(random.nextBoolean());
+                case 5 -> cluster.firewall().delay(node, random.nextInt(1_500));
+                case 6 -> cluster.firewall().partition(List.of(List.of(node), others(node)));
+                case 7 -> cluster.store(node).setDiskFull(random.nextBoolean());
                 case 8 -> cluster.restart(node);
                 default -> {
-                    cluster.store(node).skew(random.nextInt(8_000) - 4_000);
+                    cluster.store(node).setClockOffset(random.nextInt(8_000) - 4_000);
                     cluster.firewall().heal();
                 }
             }
@@ -188,7 +188,7 @@ class RandomFaultsTest {
 
         private void heal() {
             cluster.firewall().heal();
-            cluster.members().forEach(member -> cluster.store(member).full(false));
+            cluster.members().forEach(member -> cluster.store(member).setDiskFull(false));
             cluster.time().advance(REST_MILLIS);
             assertThat(requests).as("every request ended").allMatch(Future::isComplete);
         }

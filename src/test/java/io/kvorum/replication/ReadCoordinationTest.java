@@ -27,31 +27,31 @@ class ReadCoordinationTest {
     private final CoordinatorFixture node = CoordinatorFixture.of(3, 2, 2);
     private final Record old = Versions.first(node.key, "node1@a", 1_000, "old");
     private final Record recent = Versions.after(old, "node1@a", 2_000, "recent");
-    private final Replicas.Look known = new Replicas.Look(true, recent, new RecordDigest(1, 2), 0);
+    private final Replicas.Lookup known = new Replicas.Lookup(true, recent, new RecordDigest(1, 2), 0);
 
     @Test
     void this_node_and_r_minus_one_others_are_asked_and_the_rest_after_the_answer() {
         Future<ReadAnswer> read = node.read();
         assertThat(node.replicas.fetchedFrom()).containsExactly("node1", "node2");
 
-        node.replicas.answer("node1", recent);
+        node.replicas.completeFetch("node1", recent);
         assertThat(read.isComplete()).isFalse();
-        node.replicas.answer("node2", recent);
+        node.replicas.completeFetch("node2", recent);
 
         assertThat(Versions.text(read.result().versioned())).isEqualTo("recent");
         assertThat(read.result().quorumResult()).isEqualTo(new QuorumResult(3, 2, 2, List.of("node1", "node2"), true));
         assertThat(node.replicas.fetchedFrom()).containsExactly("node1", "node2", "node3");
-        assertThat(node.time.timers()).isZero();
+        assertThat(node.time.pendingTimers()).isZero();
         assertThat(node.events.all()).containsExactly("READ MET");
     }
 
     /** Answers a read that began while many others waited, and ends the turn of the loop. */
     private void answerReadAmongMany() {
-        node.replicas.lookShows(known);
+        node.replicas.stubLookup(known);
         for (int i = 1; i < BusyThresholds.DEFAULT.reads(); i++) {
             node.read();
         }
-        node.replicas.answerAtOnce("node2", recent);
+        node.replicas.respondImmediately("node2", recent);
         assertThat(node.read().succeeded()).isTrue();
         assertThat(node.replicas.fetchedFrom()).containsOnly("node2");
         node.time.runDue();
@@ -72,7 +72,7 @@ class ReadCoordinationTest {
         List<String> sent = new ArrayList<>();
         deferred.add("node2", 0, () -> sent.add("first"));
         node.time.advance(DeferredCalls.MIN_WAIT_MILLIS - 1);
-        deferred.send("node2");
+        deferred.flush("node2");
         deferred.add("node2", 0, () -> sent.add("second"));
 
         node.time.advance(1);
@@ -110,7 +110,7 @@ class ReadCoordinationTest {
     @Test
     void the_remaining_replica_is_repaired_although_no_read_follows() {
         answerReadAmongMany();
-        node.replicas.answerAtOnce("node3", old);
+        node.replicas.respondImmediately("node3", old);
 
         node.time.advance(DeferredCalls.MIN_WAIT_MILLIS);
 
@@ -119,10 +119,10 @@ class ReadCoordinationTest {
 
     @Test
     void what_a_look_showed_is_this_node_s_answer() {
-        node.replicas.lookShows(known);
+        node.replicas.stubLookup(known);
         Future<ReadAnswer> read = node.read();
         assertThat(node.replicas.fetchedFrom()).containsExactly("node2");
-        node.replicas.answer("node2", recent);
+        node.replicas.completeFetch("node2", recent);
 
         assertThat(read.result().quorumResult()).isEqualTo(new QuorumResult(3, 2, 2, List.of("node1", "node2"), true));
     }
@@ -130,64 +130,65 @@ class ReadCoordinationTest {
     @Test
     void what_is_answered_at_once_needs_no_timer() {
         CoordinatorFixture alone = CoordinatorFixture.withMembers(new QuorumSpec(1, 1, 1), "node1");
-        alone.replicas.lookShows(known);
+        alone.replicas.stubLookup(known);
         assertThat(alone.read().isComplete()).isTrue();
-        assertThat(alone.time.scheduler().made()).isZero();
+        assertThat(alone.time.scheduler().scheduledCount()).isZero();
     }
 
     @Test
     void the_others_are_told_what_this_node_holds() {
-        node.replicas.lookShows(known);
+        node.replicas.stubLookup(known);
         node.read();
-        node.replicas.answer("node2", recent);
+        node.replicas.completeFetch("node2", recent);
         assertThat(node.replicas.fetches()).extracting(Call::node).containsExactly("node2", "node3");
-        assertThat(node.replicas.fetches()).allMatch(call -> call.item().held().equals(known.held()));
+        assertThat(node.replicas.fetches())
+                .allMatch(call -> call.payload().held().equals(known.held()));
     }
 
     @Test
     void the_others_are_told_what_this_node_holds_of_a_large_record_too() {
-        node.replicas.lookShows(100_000, Future.succeededFuture(known));
+        node.replicas.stubLargeLookup(100_000, Future.succeededFuture(known));
         Future<ReadAnswer> read = node.read();
         assertThat(node.replicas.fetches()).extracting(Call::node).containsExactly("node2");
-        assertThat(node.replicas.fetches().get(0).item().held()).isEqualTo(known.held());
-        node.replicas.answer("node2", recent);
+        assertThat(node.replicas.fetches().get(0).payload().held()).isEqualTo(known.held());
+        node.replicas.completeFetch("node2", recent);
         assertThat(read.result().quorumResult()).isEqualTo(new QuorumResult(3, 2, 2, List.of("node1", "node2"), true));
     }
 
     @Test
     void a_digest_is_wanted_only_where_others_are_asked() {
         node.read();
-        assertThat(node.replicas.looks())
-                .allMatch(ManualReplicas.Looking::digested)
+        assertThat(node.replicas.lookups())
+                .allMatch(ManualReplicas.LookupArguments::digested)
                 .isNotEmpty();
 
         CoordinatorFixture alone = CoordinatorFixture.withMembers(new QuorumSpec(1, 1, 1), "node1");
         alone.read();
-        assertThat(alone.replicas.looks())
-                .noneMatch(ManualReplicas.Looking::digested)
+        assertThat(alone.replicas.lookups())
+                .noneMatch(ManualReplicas.LookupArguments::digested)
                 .isNotEmpty();
     }
 
     @Test
     void a_large_record_that_cannot_be_looked_at_any_more_is_fetched_like_any_other_and_its_memory_comes_back() {
-        for (Future<Replicas.Look> second : List.<Future<Replicas.Look>>of(
+        for (Future<Replicas.Lookup> second : List.<Future<Replicas.Lookup>>of(
                 Future.failedFuture(new KvorumException(FailureCode.NOT_READY, "stopping")),
-                Future.succeededFuture(Replicas.Look.UNKNOWN))) {
+                Future.succeededFuture(Replicas.Lookup.UNKNOWN))) {
             node.replicas.fetches().clear();
-            node.replicas.lookShows(100_000, second);
+            node.replicas.stubLargeLookup(100_000, second);
             Future<ReadAnswer> first = node.read();
             Future<ReadAnswer> next = node.read();
             assertThat(node.replicas.fetchedFrom()).containsExactly("node1", "node2");
-            assertThat(node.replicas.fetches()).allMatch(call -> call.item().held() == null);
+            assertThat(node.replicas.fetches()).allMatch(call -> call.payload().held() == null);
             for (String replica : List.of("node1", "node2", "node3")) {
-                node.replicas.answer(replica, recent);
+                node.replicas.completeFetch(replica, recent);
             }
             assertThat(first.succeeded()).isTrue();
             assertThat(node.replicas.fetchedFrom())
                     .as("the next one's turn")
                     .containsExactly("node1", "node2", "node3", "node1", "node2");
             for (String replica : List.of("node1", "node2", "node3")) {
-                node.replicas.answer(replica, recent);
+                node.replicas.completeFetch(replica, recent);
             }
             assertThat(next.succeeded()).isTrue();
         }
@@ -195,28 +196,28 @@ class ReadCoordinationTest {
 
     @Test
     void nobody_is_asked_for_a_large_record_before_there_is_memory_for_it() {
-        node.replicas.lookShows(100_000, Future.succeededFuture(known));
+        node.replicas.stubLargeLookup(100_000, Future.succeededFuture(known));
         Future<ReadAnswer> first = node.read();
         Future<ReadAnswer> second = node.read();
         assertThat(node.replicas.fetchedFrom()).as("for the first").containsExactly("node2");
 
-        node.replicas.answer("node2", recent);
+        node.replicas.completeFetch("node2", recent);
         assertThat(first.isComplete()).isTrue();
         assertThat(node.replicas.fetchedFrom())
                 .as("node3 has still to answer the first")
                 .containsExactly("node2", "node3");
-        node.replicas.answer("node3", recent);
+        node.replicas.completeFetch("node3", recent);
         assertThat(node.replicas.fetchedFrom()).containsExactly("node2", "node3", "node2");
 
-        node.replicas.answer("node2", recent);
+        node.replicas.completeFetch("node2", recent);
         assertThat(second.isComplete()).isTrue();
-        node.replicas.answer("node3", recent);
-        assertThat(node.time.timers()).isZero();
+        node.replicas.completeFetch("node3", recent);
+        assertThat(node.time.pendingTimers()).isZero();
     }
 
     @Test
     void a_read_that_waited_for_memory_until_its_deadline_fails_and_takes_none() {
-        node.replicas.lookShows(100_000, Future.succeededFuture(known));
+        node.replicas.stubLargeLookup(100_000, Future.succeededFuture(known));
         Future<ReadAnswer> first = node.read();
         Future<ReadAnswer> late = node.read();
         node.time.advance(DEADLINE);
@@ -252,9 +253,9 @@ class ReadCoordinationTest {
         Future<ReadAnswer> read = node.read();
         node.replicas.failFetch("node2", FailureCode.OUTCOME_UNKNOWN);
         assertThat(node.replicas.fetchedFrom()).containsExactly("node1", "node2", "node3");
-        node.replicas.answer("node3", recent);
+        node.replicas.completeFetch("node3", recent);
         assertThat(read.isComplete()).isFalse();
-        node.replicas.answer("node1", recent);
+        node.replicas.completeFetch("node1", recent);
 
         assertThat(read.result().quorumResult()).isEqualTo(new QuorumResult(3, 2, 3, List.of("node1", "node3"), true));
     }
@@ -267,7 +268,7 @@ class ReadCoordinationTest {
 
         assertThat(failure(read)).isEqualTo(FailureCode.READ_QUORUM_UNAVAILABLE);
         assertThat(exception(read).facts()).containsEntry("required", 2).containsEntry("answered", 0);
-        assertThat(node.time.timers()).isZero();
+        assertThat(node.time.pendingTimers()).isZero();
         assertThat(node.events.all()).containsExactly("READ UNAVAILABLE");
     }
 
@@ -306,23 +307,23 @@ class ReadCoordinationTest {
     @Test
     void read_fails_at_its_deadline_when_replicas_are_silent() {
         Future<ReadAnswer> read = node.read();
-        node.replicas.answer("node1", recent);
+        node.replicas.completeFetch("node1", recent);
         node.time.advance(DEADLINE - 1);
         assertThat(read.isComplete()).isFalse();
         node.time.advance(1);
 
         assertThat(failure(read)).isEqualTo(FailureCode.READ_QUORUM_UNAVAILABLE);
         assertThat(exception(read)).hasMessageContaining("needed 2, got 1 (node1)");
-        assertThat(node.time.timers()).isZero();
+        assertThat(node.time.pendingTimers()).isZero();
     }
 
     @Test
     void answer_after_the_deadline_repairs_and_does_not_answer_twice() {
         Future<ReadAnswer> read = node.read();
-        node.replicas.answer("node1", recent);
+        node.replicas.completeFetch("node1", recent);
         node.time.advance(DEADLINE);
-        node.replicas.answer("node2", old);
-        node.replicas.answer("node3", recent);
+        node.replicas.completeFetch("node2", old);
+        node.replicas.completeFetch("node3", recent);
 
         assertThat(read.failed()).isTrue();
         assertThat(node.replicas.storedAt()).containsExactly("node2");
@@ -332,7 +333,7 @@ class ReadCoordinationTest {
     @Test
     void a_deadline_too_short_for_anybody_is_no_failure_of_the_replicas() {
         for (long millis : List.of(99L, 100L)) {
-            node.coordinator.read(Requests.read(node.key, null, node.time.nanosIn(millis)));
+            node.coordinator.read(Requests.read(node.key, null, node.time.deadlineAfter(millis)));
             node.time.advance(millis);
         }
         assertThat(node.events.all())
@@ -342,7 +343,7 @@ class ReadCoordinationTest {
 
     @Test
     void request_whose_time_is_over_asks_nobody() {
-        Future<ReadAnswer> read = node.coordinator.read(Requests.read(node.key, null, node.time.nanosIn(0)));
+        Future<ReadAnswer> read = node.coordinator.read(Requests.read(node.key, null, node.time.deadlineAfter(0)));
 
         assertThat(failure(read)).isEqualTo(FailureCode.DEADLINE_EXPIRED);
         assertThat(node.replicas.fetchedFrom()).isEmpty();
@@ -351,10 +352,10 @@ class ReadCoordinationTest {
     @Test
     void not_found_needs_r_replicas_that_never_heard_of_the_key() {
         Future<ReadAnswer> read = node.read();
-        node.replicas.answer("node1", null);
+        node.replicas.completeFetch("node1", null);
         node.replicas.failFetch("node2", FailureCode.UNAVAILABLE);
         assertThat(read.isComplete()).isFalse();
-        node.replicas.answer("node3", null);
+        node.replicas.completeFetch("node3", null);
 
         assertThat(read.result().versioned().isEmpty()).isTrue();
         assertThat(read.result().quorumResult().nodes()).containsExactly("node1", "node3");
@@ -364,7 +365,7 @@ class ReadCoordinationTest {
     @Test
     void failed_replica_is_never_taken_for_one_without_the_key() {
         Future<ReadAnswer> read = node.read();
-        node.replicas.answer("node1", null);
+        node.replicas.completeFetch("node1", null);
         node.replicas.failFetch("node2", FailureCode.UNAVAILABLE);
         node.replicas.failFetch("node3", FailureCode.OUTCOME_UNKNOWN);
 
@@ -375,8 +376,8 @@ class ReadCoordinationTest {
     void tombstone_wins_over_the_value_that_it_deleted() {
         Record deleted = Versions.after(old, "node2@b", 3_000, null);
         Future<ReadAnswer> read = node.read();
-        node.replicas.answer("node1", old);
-        node.replicas.answer("node2", deleted);
+        node.replicas.completeFetch("node1", old);
+        node.replicas.completeFetch("node2", deleted);
 
         assertThat(read.result().versioned()).isEqualTo(deleted.versioned());
         assertThat(read.result().versioned().values()).isEmpty();
@@ -386,7 +387,7 @@ class ReadCoordinationTest {
     void r_of_the_request_goes_before_the_configured_one() {
         Future<ReadAnswer> read = node.read(QuorumLevel.ONE);
         assertThat(node.replicas.fetchedFrom()).containsExactly("node1");
-        node.replicas.answer("node1", old);
+        node.replicas.completeFetch("node1", old);
 
         assertThat(read.result().quorumResult()).isEqualTo(new QuorumResult(3, 1, 1, List.of("node1"), false));
         assertThat(failure(node.read(QuorumLevel.of(4)))).isEqualTo(FailureCode.INVALID_QUORUM);
@@ -395,10 +396,10 @@ class ReadCoordinationTest {
     @Test
     void r_all_waits_for_every_replica() {
         Future<ReadAnswer> read = node.read(QuorumLevel.ALL);
-        node.replicas.answer("node1", old);
-        node.replicas.answer("node2", old);
+        node.replicas.completeFetch("node1", old);
+        node.replicas.completeFetch("node2", old);
         assertThat(read.isComplete()).isFalse();
-        node.replicas.answer("node3", recent);
+        node.replicas.completeFetch("node3", recent);
 
         assertThat(Versions.text(read.result().versioned())).isEqualTo("recent");
     }
@@ -415,37 +416,37 @@ class ReadCoordinationTest {
 
     @Test
     void peer_gets_its_own_time_however_impatient_the_client_is() {
-        node.coordinator.read(Requests.read(node.key, null, node.time.nanosIn(5)));
+        node.coordinator.read(Requests.read(node.key, null, node.time.deadlineAfter(5)));
 
-        assertThat(node.replicas.fetches().get(0).deadlineNanos()).isEqualTo(node.time.nanosIn(PEER_TIMEOUT));
+        assertThat(node.replicas.fetches().get(0).deadlineNanos()).isEqualTo(node.time.deadlineAfter(PEER_TIMEOUT));
     }
 
     @Test
     void replicas_that_answer_before_the_call_returns_are_asked_once_each() {
-        node.replicas.answerAtOnce("node1", old);
-        node.replicas.answerAtOnce("node2", old);
-        node.replicas.answerAtOnce("node3", old);
+        node.replicas.respondImmediately("node1", old);
+        node.replicas.respondImmediately("node2", old);
+        node.replicas.respondImmediately("node3", old);
         Future<ReadAnswer> read = node.read();
 
         assertThat(read.result().quorumResult().nodes()).containsExactly("node1", "node2");
         assertThat(node.replicas.fetchedFrom()).containsExactly("node1", "node2", "node3");
-        assertThat(node.time.timers()).isZero();
+        assertThat(node.time.pendingTimers()).isZero();
     }
 
     @Test
     void answer_that_breaks_an_invariant_fails_the_read_at_once() {
         Future<ReadAnswer> read = node.read();
-        node.replicas.answer("node1", Versions.first("another key", "node1@a", 1_000, "value"));
+        node.replicas.completeFetch("node1", Versions.first("another key", "node1@a", 1_000, "value"));
 
         assertThat(read.cause()).isInstanceOf(IllegalStateException.class);
         assertThat(node.events.all()).containsExactly("READ UNKNOWN");
-        assertThat(node.time.timers()).isZero();
+        assertThat(node.time.pendingTimers()).isZero();
     }
 
     @Test
     void no_further_replica_is_asked_once_the_read_has_failed() {
         node.replicas.markDown("node2");
-        node.replicas.refuseAtOnce("node1", FailureCode.NOT_READY);
+        node.replicas.failImmediately("node1", FailureCode.NOT_READY);
         Future<ReadAnswer> read = node.read(QuorumLevel.ALL);
 
         assertThat(failure(read)).isEqualTo(FailureCode.READ_QUORUM_UNAVAILABLE);
@@ -457,7 +458,7 @@ class ReadCoordinationTest {
         for (int i = 0; i < 64; i++) {
             node.read();
             for (String replica : List.of("node1", "node2", "node3")) {
-                node.replicas.answer(replica, recent);
+                node.replicas.completeFetch(replica, recent);
             }
         }
     }
@@ -469,15 +470,15 @@ class ReadCoordinationTest {
         node.replicas.fetches().clear();
 
         Future<ReadAnswer> read = node.read();
-        node.replicas.answer("node1", recent);
+        node.replicas.completeFetch("node1", recent);
         node.time.advance(4);
         assertThat(node.replicas.fetchedFrom()).containsExactly("node1", "node2");
         node.time.advance(1);
         assertThat(node.replicas.fetchedFrom()).containsExactly("node1", "node2", "node3");
-        node.replicas.answer("node3", recent);
+        node.replicas.completeFetch("node3", recent);
 
         assertThat(read.result().quorumResult()).isEqualTo(new QuorumResult(3, 2, 3, List.of("node1", "node3"), true));
-        assertThat(node.time.timers()).isZero();
+        assertThat(node.time.pendingTimers()).isZero();
         assertThat(node.events.all()).containsExactly("hedged node2", "READ MET");
     }
 
@@ -485,9 +486,9 @@ class ReadCoordinationTest {
     void an_answer_that_is_late_counts_as_soon_as_it_comes() {
         getUsedToPromptAnswers();
         Future<ReadAnswer> read = node.read();
-        node.replicas.answer("node1", recent);
+        node.replicas.completeFetch("node1", recent);
         node.time.advance(10);
-        node.replicas.answer("node2", recent);
+        node.replicas.completeFetch("node2", recent);
 
         assertThat(read.result().quorumResult().nodes()).containsExactly("node1", "node2");
     }
@@ -497,19 +498,19 @@ class ReadCoordinationTest {
         getUsedToPromptAnswers();
         for (int i = 0; i < 3; i++) {
             node.read();
-            node.replicas.answer("node1", recent);
+            node.replicas.completeFetch("node1", recent);
             node.time.advance(5);
-            node.replicas.answer("node3", recent);
+            node.replicas.completeFetch("node3", recent);
         }
         node.replicas.fetches().clear();
         Future<ReadAnswer> read = node.read();
         assertThat(node.replicas.fetchedFrom()).containsExactly("node1", "node3");
-        node.replicas.answer("node1", recent);
-        node.replicas.answer("node3", recent);
+        node.replicas.completeFetch("node1", recent);
+        node.replicas.completeFetch("node3", recent);
         assertThat(read.succeeded()).isTrue();
         assertThat(node.replicas.fetchedFrom()).containsExactly("node1", "node3", "node2");
 
-        node.replicas.answer("node2", recent);
+        node.replicas.completeFetch("node2", recent);
         node.replicas.fetches().clear();
         node.read();
         assertThat(node.replicas.fetchedFrom()).containsExactly("node1", "node2");
@@ -521,7 +522,7 @@ class ReadCoordinationTest {
         for (int i = 0; i < 64; i++) {
             node4.read();
             for (String replica : List.of("node1", "node2", "node3")) {
-                node4.replicas.answer(replica, recent);
+                node4.replicas.completeFetch(replica, recent);
             }
         }
         for (int i = 0; i < 2; i++) {
@@ -545,6 +546,6 @@ class ReadCoordinationTest {
         assertThat(read.isComplete()).isFalse();
         node.time.advance(1);
         assertThat(failure(read)).isEqualTo(FailureCode.READ_QUORUM_UNAVAILABLE);
-        assertThat(node.time.timers()).isZero();
+        assertThat(node.time.pendingTimers()).isZero();
     }
 }

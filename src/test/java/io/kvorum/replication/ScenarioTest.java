@@ -33,14 +33,14 @@ class ScenarioTest {
     @ParameterizedTest
     @MethodSource("scripts")
     void story_comes_true(String script) throws IOException, URISyntaxException {
-        Scenario.play(script, Files.readAllLines(directory().resolve(script)));
+        Scenario.runScript(script, Files.readAllLines(directory().resolve(script)));
     }
 
     @Test
     void line_that_does_not_come_true_is_named() {
         List<String> lines = List.of("cluster node1 n=1 w=1 r=1", "", "get k at node1 -> v1");
 
-        assertThatThrownBy(() -> Scenario.play("story.txt", lines))
+        assertThatThrownBy(() -> Scenario.runScript("story.txt", lines))
                 .isInstanceOf(AssertionError.class)
                 .hasMessage("story.txt:3: \"get k at node1 -> v1\" found \"not found\"");
     }

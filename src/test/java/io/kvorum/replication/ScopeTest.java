@@ -26,7 +26,7 @@ class ScopeTest {
         scope.close();
         scope.close();
 
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
         assertThat(events).containsExactly("first", "second");
     }
 

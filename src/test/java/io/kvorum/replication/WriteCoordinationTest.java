@@ -31,22 +31,22 @@ class WriteCoordinationTest {
         node.replicas.ack("node3");
         assertThat(write.isComplete()).isFalse();
 
-        node.replicas.selfIsDurable();
+        node.replicas.completeLocalSync();
 
         assertThat(write.result().quorumResult()).isEqualTo(new QuorumResult(3, 2, 3, List.of("node1", "node3"), true));
         assertThat(write.result().key()).isEqualTo(node.key);
         assertThat(node.events.all()).containsExactly("WRITE MET");
-        assertThat(node.time.timers()).isZero();
+        assertThat(node.time.pendingTimers()).isZero();
     }
 
     @Test
     void the_wait_is_for_the_disk_until_that_has_the_write_and_then_for_a_peer() {
         Waits.Longest waits = new Waits.Longest(node.time.clock());
         node.coordinator.write(
-                node.request(null, CoordinatorFixture.DEADLINE, false).ofCaller(Abandonment.NEVER, waits.next()));
+                node.request(null, CoordinatorFixture.DEADLINE, false).withCaller(Abandonment.NEVER, waits.next()));
 
         node.time.advance(30);
-        node.replicas.selfIsDurable();
+        node.replicas.completeLocalSync();
         node.time.advance(500);
         node.replicas.ack("node2");
 
@@ -73,7 +73,7 @@ class WriteCoordinationTest {
     @Test
     void an_ack_after_the_answer_changes_nothing_and_a_failure_after_it_is_redelivered() {
         Future<WriteAnswer> write = node.write(QuorumLevel.ONE);
-        node.replicas.selfIsDurable();
+        node.replicas.completeLocalSync();
         assertThat(write.succeeded()).isTrue();
 
         node.replicas.ack("node2");
@@ -97,14 +97,14 @@ class WriteCoordinationTest {
         assertThat(failure)
                 .hasMessageContaining("failed on node2 and node3")
                 .hasMessageContaining("node3 said unavailable");
-        assertThat(node.time.timers()).isZero();
+        assertThat(node.time.pendingTimers()).isZero();
         assertThat(node.events.all()).containsExactly("WRITE UNKNOWN");
     }
 
     @Test
     void write_fails_as_unknown_when_a_silent_replica_may_have_it() {
         Future<WriteAnswer> write = node.write(QuorumLevel.ALL);
-        node.replicas.selfFails(FailureCode.DISK_FULL);
+        node.replicas.failLocalSync(FailureCode.DISK_FULL);
         // Already impossible, while two replicas may still take it.
         assertThat(failure(write)).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
     }
@@ -114,7 +114,7 @@ class WriteCoordinationTest {
         Future<WriteAnswer> write = node.write();
         node.replicas.failStore("node2", FailureCode.UNAVAILABLE);
         node.replicas.ack("node3");
-        node.replicas.selfFails(FailureCode.DISK_FULL);
+        node.replicas.failLocalSync(FailureCode.DISK_FULL);
 
         assertThat(failure(write)).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
     }
@@ -122,7 +122,7 @@ class WriteCoordinationTest {
     @Test
     void write_that_this_nodes_full_disk_took_back_is_kept_for_it_once_another_replica_has_it() {
         Future<WriteAnswer> write = node.write();
-        node.replicas.selfFails(FailureCode.DISK_FULL);
+        node.replicas.failLocalSync(FailureCode.DISK_FULL);
         assertThat(node.hintedHandoff.waiting("node1")).as("it may be nowhere").isZero();
         node.replicas.ack("node2");
         node.replicas.ack("node3");
@@ -141,7 +141,7 @@ class WriteCoordinationTest {
         Future<WriteAnswer> write = node.write(QuorumLevel.ONE);
         node.replicas.failStore("node2", FailureCode.UNAVAILABLE);
         node.replicas.failStore("node3", FailureCode.DISK_FULL);
-        node.replicas.selfFails(FailureCode.DISK_FULL);
+        node.replicas.failLocalSync(FailureCode.DISK_FULL);
 
         assertThat(failure(write)).isEqualTo(FailureCode.WRITE_QUORUM_UNAVAILABLE);
         assertThat(exception(write).code().outcome()).isEqualTo(Outcome.NOT_APPLIED);
@@ -155,7 +155,7 @@ class WriteCoordinationTest {
         Future<WriteAnswer> write = siblings.write(QuorumLevel.ONE);
         siblings.replicas.failStore("node2", FailureCode.OVERLOADED);
         siblings.replicas.failStore("node3", FailureCode.DISK_FULL);
-        siblings.replicas.selfFails(FailureCode.DISK_FULL);
+        siblings.replicas.failLocalSync(FailureCode.DISK_FULL);
 
         assertThat(failure(write)).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
     }
@@ -164,7 +164,7 @@ class WriteCoordinationTest {
     void sibling_that_the_disk_of_the_only_replica_took_back_is_gone() {
         CoordinatorFixture single = CoordinatorFixture.withSiblings(new QuorumSpec(1, 1, 1), "node1");
         Future<WriteAnswer> write = single.write();
-        single.replicas.selfFails(FailureCode.DISK_FULL);
+        single.replicas.failLocalSync(FailureCode.DISK_FULL);
 
         assertThat(failure(write)).isEqualTo(FailureCode.DISK_FULL);
     }
@@ -174,7 +174,7 @@ class WriteCoordinationTest {
         node.write(QuorumLevel.ONE);
         node.replicas.failStore("node2", FailureCode.UNAVAILABLE);
         node.replicas.failStore("node3", FailureCode.UNAVAILABLE);
-        node.replicas.selfFails(FailureCode.DISK_FULL);
+        node.replicas.failLocalSync(FailureCode.DISK_FULL);
         node.time.advance(60_000);
 
         assertThat(node.replicas.storedAt()).containsExactly("node2", "node3");
@@ -186,7 +186,7 @@ class WriteCoordinationTest {
         node.replicas.failStore("node2", FailureCode.UNAVAILABLE);
         assertThat(node.hintedHandoff.waiting("node2")).isZero();
 
-        node.replicas.selfIsDurable();
+        node.replicas.completeLocalSync();
 
         assertThat(node.hintedHandoff.waiting("node2")).isEqualTo(1);
     }
@@ -194,7 +194,7 @@ class WriteCoordinationTest {
     @Test
     void record_that_a_replica_refused_for_good_is_not_redelivered() {
         node.write();
-        node.replicas.selfIsDurable();
+        node.replicas.completeLocalSync();
         node.replicas.failStore("node2", FailureCode.TOO_LARGE);
 
         assertThat(node.hintedHandoff.waiting("node2")).isZero();
@@ -204,7 +204,7 @@ class WriteCoordinationTest {
     void only_replica_fails_with_its_own_reason() {
         CoordinatorFixture single = CoordinatorFixture.withMembers(new QuorumSpec(1, 1, 1), "node1");
         Future<WriteAnswer> write = single.write();
-        single.replicas.selfFails(FailureCode.DISK_FULL);
+        single.replicas.failLocalSync(FailureCode.DISK_FULL);
 
         assertThat(failure(write)).isEqualTo(FailureCode.DISK_FULL);
     }
@@ -212,7 +212,7 @@ class WriteCoordinationTest {
     @Test
     void write_fails_as_unknown_at_its_deadline() {
         Future<WriteAnswer> write = node.write();
-        node.replicas.selfIsDurable();
+        node.replicas.completeLocalSync();
         node.time.advance(DEADLINE - 1);
         assertThat(write.isComplete()).isFalse();
 
@@ -220,14 +220,14 @@ class WriteCoordinationTest {
 
         assertThat(exception(write)).hasMessageContaining("No response yet from node2 and node3");
         assertThat(failure(write)).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
-        assertThat(node.time.timers()).isZero();
+        assertThat(node.time.pendingTimers()).isZero();
     }
 
     @Test
     void w_th_ack_after_the_deadline_does_not_answer_twice() {
         Future<WriteAnswer> write = node.write();
         node.time.advance(DEADLINE);
-        node.replicas.selfIsDurable();
+        node.replicas.completeLocalSync();
         node.replicas.ack("node2");
 
         assertThat(failure(write)).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
@@ -238,7 +238,7 @@ class WriteCoordinationTest {
     void peer_gets_its_own_time_however_impatient_the_client_is() {
         node.coordinator.write(node.request(null, 5, false));
 
-        assertThat(node.replicas.stores().get(0).deadlineNanos()).isEqualTo(node.time.nanosIn(PEER_TIMEOUT));
+        assertThat(node.replicas.stores().get(0).deadlineNanos()).isEqualTo(node.time.deadlineAfter(PEER_TIMEOUT));
     }
 
     @Test
@@ -251,12 +251,12 @@ class WriteCoordinationTest {
 
     @Test
     void write_that_storage_refused_is_sent_nowhere() {
-        node.replicas.mintEndsWith(Future.failedFuture(new KvorumException(FailureCode.DISK_FULL, "no room")));
+        node.replicas.stubMint(Future.failedFuture(new KvorumException(FailureCode.DISK_FULL, "no room")));
         Future<WriteAnswer> write = node.write();
 
         assertThat(failure(write)).isEqualTo(FailureCode.DISK_FULL);
         assertThat(node.replicas.storedAt()).isEmpty();
-        assertThat(node.time.timers()).isZero();
+        assertThat(node.time.pendingTimers()).isZero();
     }
 
     @Test
@@ -291,7 +291,7 @@ class WriteCoordinationTest {
     void peer_known_to_be_down_fails_its_part_at_once_and_the_others_carry_the_write() {
         node.replicas.markDown("node2");
         Future<WriteAnswer> write = node.write();
-        node.replicas.selfIsDurable();
+        node.replicas.completeLocalSync();
         node.replicas.ack("node3");
 
         assertThat(write.result().quorumResult().nodes()).containsExactly("node1", "node3");
@@ -301,7 +301,7 @@ class WriteCoordinationTest {
     @Test
     void w_of_the_request_goes_before_the_configured_one() {
         Future<WriteAnswer> write = node.write(QuorumLevel.ONE);
-        node.replicas.selfIsDurable();
+        node.replicas.completeLocalSync();
 
         assertThat(write.result().quorumResult().required()).isEqualTo(1);
         assertThat(write.result().quorumResult().strict()).isFalse();
@@ -313,7 +313,7 @@ class WriteCoordinationTest {
     void fewer_members_than_n_are_all_replicas_and_w_stays() {
         CoordinatorFixture two = CoordinatorFixture.withMembers(new QuorumSpec(3, 2, 2), "node1", "node2");
         Future<WriteAnswer> write = two.write();
-        two.replicas.selfIsDurable();
+        two.replicas.completeLocalSync();
         assertThat(write.isComplete()).isFalse();
         two.replicas.ack("node2");
 
@@ -335,7 +335,7 @@ class WriteCoordinationTest {
     @Test
     void answer_shows_the_state_that_the_write_made() {
         Future<WriteAnswer> write = node.write(QuorumLevel.ONE);
-        node.replicas.selfIsDurable();
+        node.replicas.completeLocalSync();
 
         assertThat(write.result().versioned().values().get(0).value()).isEqualTo(Value.text("value"));
         assertThat(write.result().timestamp())

@@ -20,7 +20,7 @@ class WriteFanOutTest {
     /** The test forgets the copies of these writes, so they stay under way until their deadline. */
     @BeforeEach
     void keepBusy() {
-        node.replicas.selfIsDurable();
+        node.replicas.completeLocalSync();
         for (int i = 1; i < BusyThresholds.DEFAULT.writes(); i++) {
             node.write();
         }
@@ -44,7 +44,7 @@ class WriteFanOutTest {
 
         assertThat(node.replicas.storedAt()).containsExactly("node2", "node2", "node3", "node3", "node3");
         assertThat(node.replicas.stores())
-                .extracting(call -> call.item().versioned().last().dot().counter() - BusyThresholds.DEFAULT.writes())
+                .extracting(call -> call.payload().versioned().last().dot().counter() - BusyThresholds.DEFAULT.writes())
                 .containsExactly(0L, 1L, 0L, 1L, 2L);
     }
 
@@ -61,7 +61,7 @@ class WriteFanOutTest {
 
     @Test
     void a_deferred_copy_is_under_way_no_longer_than_any_other() {
-        long deadline = node.time.nanosIn(CoordinatorFixture.PEER_TIMEOUT);
+        long deadline = node.time.deadlineAfter(CoordinatorFixture.PEER_TIMEOUT);
         writeInOneTurn(1);
         node.time.advance(DeferredCalls.MIN_WAIT_MILLIS);
 
@@ -83,7 +83,7 @@ class WriteFanOutTest {
 
     @Test
     void a_frozen_peer_holds_up_a_write_only_until_the_deferred_copy_leaves() {
-        node.replicas.ackAtOnce("node3");
+        node.replicas.ackImmediately("node3");
         Future<WriteAnswer> write = writeInOneTurn(1).get(0);
         assertThat(write.isComplete()).isFalse();
 
@@ -94,7 +94,7 @@ class WriteFanOutTest {
 
     @Test
     void a_refusal_sends_the_deferred_copy_at_once() {
-        node.replicas.ackAtOnce("node3");
+        node.replicas.ackImmediately("node3");
         Future<WriteAnswer> write = writeInOneTurn(1).get(0);
 
         node.replicas.failStore("node2", FailureCode.DISK_FULL);
@@ -104,8 +104,8 @@ class WriteFanOutTest {
 
     @Test
     void no_copy_is_deferred_after_a_refusal_that_came_at_once() {
-        node.replicas.refuseAtOnce("node2", FailureCode.OVERLOADED);
-        node.replicas.ackAtOnce("node3");
+        node.replicas.failImmediately("node2", FailureCode.OVERLOADED);
+        node.replicas.ackImmediately("node3");
 
         assertThat(writeInOneTurn(2)).allMatch(Future::succeeded);
     }
@@ -118,7 +118,7 @@ class WriteFanOutTest {
         node.replicas.ack("node3");
         node.time.advance(2);
         node.replicas.ack("node2");
-        node.replicas.ackAtOnce("node3");
+        node.replicas.ackImmediately("node3");
 
         for (int turn = 0; turn < 4; turn++) {
             assertThat(writeInOneTurn(2)).allMatch(Future::succeeded);
@@ -170,16 +170,17 @@ class WriteFanOutTest {
                 node.settings,
                 new ReplicationPorts(node.replicas, node.time.clock(), node.time.scheduler(), node.events));
         for (int i = 0; i < BusyThresholds.DEFAULT.writes(); i++) {
-            copies.count(Promise.promise().future());
+            copies.trackInFlight(Promise.promise().future());
         }
         Quorum quorum = new Quorum(List.of("node1", "node2", "node3"), 2);
-        assertThat(copies.spare(quorum)).containsExactly("node3");
-        assertThat(copies.spare(new Quorum(quorum.replicas(), 2, quorum))).isEmpty();
+        assertThat(copies.chooseDeferrable(quorum)).containsExactly("node3");
+        assertThat(copies.chooseDeferrable(new Quorum(quorum.replicas(), 2, quorum)))
+                .isEmpty();
 
         node.time.runDue();
         node.replicas.markDown("node2");
 
-        assertThat(copies.spare(quorum)).isEmpty();
+        assertThat(copies.chooseDeferrable(quorum)).isEmpty();
     }
 
     @Test

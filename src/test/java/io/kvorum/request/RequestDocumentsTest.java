@@ -54,7 +54,7 @@ class RequestDocumentsTest {
 
     private static String operations(RequestField<?> field) {
         List<Operation> operations =
-                Arrays.stream(Operation.values()).filter(field::isOn).toList();
+                Arrays.stream(Operation.values()).filter(field::appliesTo).toList();
         return operations.size() == Operation.values().length
                 ? "all"
                 : operations.stream().map(Operation::name).collect(Collectors.joining(", "));

@@ -12,11 +12,12 @@ class RequestFieldsTest {
     void names_are_unique_and_every_field_says_something_of_an_operation() {
         assertThat(RequestFields.all()).extracting(RequestField::name).doesNotHaveDuplicates();
         for (Operation operation : Operation.values()) {
-            assertThat(RequestFields.members(field -> field.isOn(operation)).containsKey("key"))
+            assertThat(RequestFields.jsonFields(field -> field.appliesTo(operation))
+                            .containsKey("key"))
                     .isEqualTo(operation != Operation.LIST);
         }
         assertThat(RequestFields.all())
-                .allMatch(field -> Arrays.stream(Operation.values()).anyMatch(field::isOn));
+                .allMatch(field -> Arrays.stream(Operation.values()).anyMatch(field::appliesTo));
     }
 
     @Test
@@ -58,7 +59,7 @@ class RequestFieldsTest {
     void a_request_needs_the_level_of_its_youngest_option() {
         RequestOptions released = RequestOptions.NONE.with(RequestFields.RETURN_BODY, true);
 
-        assertThat(released.level()).isEqualTo(Level.RELEASED);
-        assertThat(YoungOption.said().and(released).level()).isEqualTo(Level.ATTRIBUTES);
+        assertThat(released.requiredLevel()).isEqualTo(Level.RELEASED);
+        assertThat(YoungOption.said().and(released).requiredLevel()).isEqualTo(Level.ATTRIBUTES);
     }
 }

@@ -69,12 +69,12 @@ class WriteRequestTest {
         Versioned state = Versioned.of(VectorClock.of(dot), List.of(current));
         WriteRequest change = WriteRequest.patch("k", TTL, DEADLINE).asForwarded();
 
-        WriteRequest rewrite = change.repeating(current, state);
+        WriteRequest rewrite = change.withCurrentValue(current, state);
 
         assertThat(rewrite.kind()).isEqualTo(Kind.REWRITE);
         assertThat(rewrite.value()).isEqualTo(VALUE);
         assertThat(rewrite.rewrittenDot()).isEqualTo(dot);
         assertThat(rewrite.context()).isEqualTo(ContextToken.of(state));
-        assertThat(rewrite.asAsked()).isEqualTo(change);
+        assertThat(rewrite.withoutCurrentValue()).isEqualTo(change);
     }
 }

@@ -56,7 +56,7 @@ class DiskWorkThreadsTest {
         List<List<Integer>> ran = lists();
         CountDownLatch callbacks = new CountDownLatch(GIVERS * EACH);
         try (DiskThread disk = new DiskThread("disk", loop::execute)) {
-            Threads.together(GIVERS, giver -> {
+            Threads.runConcurrently(GIVERS, giver -> {
                 for (int i = 0; i < EACH; i++) {
                     int number = i;
                     Result result = new Result();
@@ -101,7 +101,7 @@ class DiskWorkThreadsTest {
             AtomicInteger succeeded = new AtomicInteger();
             AtomicInteger refused = new AtomicInteger();
             CountDownLatch callbacks = new CountDownLatch(GIVERS * each);
-            Threads.together(GIVERS + 1, number -> {
+            Threads.runConcurrently(GIVERS + 1, number -> {
                 if (number == GIVERS) {
                     while (ran.get() == 0) {
                         Thread.onSpinWait();

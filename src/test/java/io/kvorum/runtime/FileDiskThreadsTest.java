@@ -29,7 +29,7 @@ class FileDiskThreadsTest {
         for (int round = 0; round < ROUNDS; round++) {
             Queue<FileDisk> opened = new ConcurrentLinkedQueue<>();
             Queue<StorageException> refused = new ConcurrentLinkedQueue<>();
-            Threads.together(4, number -> {
+            Threads.runConcurrently(4, number -> {
                 try {
                     opened.add(FileDisk.open(directory));
                 } catch (StorageException e) {

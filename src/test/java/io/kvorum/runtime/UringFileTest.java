@@ -40,7 +40,7 @@ class UringFileTest {
         private final CompletableFuture<String> told = new CompletableFuture<>();
 
         @Override
-        public void landed() {
+        public void completed() {
             told.complete("landed");
         }
 

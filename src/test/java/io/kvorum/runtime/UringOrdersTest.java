@@ -67,7 +67,7 @@ class UringOrdersTest {
 
     private final class Told implements Overwriting {
         @Override
-        public void landed() {
+        public void completed() {
             told.add("landed");
         }
 

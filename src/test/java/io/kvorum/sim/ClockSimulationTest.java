@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class ClockSimulationTest {
     @Test
     @Tag("seeds")
-    void values_end_on_time_and_histories_stay_linearizable() {
+    void values_expire_on_time_and_histories_stay_linearizable() {
         Porcupine.prepare();
         new SeedTest("clocks", ClockSimulationTest.class, 1, Simulation::runWrongClocks)
                 .run("clock hours ahead", "clock hours behind", "start with a wrong clock", "ended record removed");

@@ -26,10 +26,10 @@ import org.junit.jupiter.api.Test;
  */
 class ConditionalSimulationTest {
     /** The required average. Seeds yield about 70 histories each, but an individual seed may yield none. */
-    private static final int FEWEST_HISTORIES_OF_A_SEED = 30;
+    private static final int MIN_HISTORIES_PER_SEED = 30;
 
-    private static final int SEEDS_OF_A_PROOF = 160;
-    private static final int HISTORIES_OF_A_PROOF = 10_000;
+    private static final int FULL_RUN_SEEDS = 160;
+    private static final int FULL_RUN_HISTORIES = 10_000;
 
     @BeforeEach
     void buildChecker() {
@@ -48,10 +48,10 @@ class ConditionalSimulationTest {
                             "round failed",
                             "client heard outcome_unknown",
                             "plain write that rounds must see");
-            Registers.requireEnough(run.coverage(), FEWEST_HISTORIES_OF_A_SEED * run.seeds());
+            Registers.requireEnough(run.coverage(), MIN_HISTORIES_PER_SEED * run.passedSeeds());
             // If a full run was requested, require its coverage even if the time limit cut it short.
-            if (Math.max(run.seeds(), Long.getLong("conditional.seeds", 0)) >= SEEDS_OF_A_PROOF) {
-                Registers.requireEnough(run.coverage(), HISTORIES_OF_A_PROOF);
+            if (Math.max(run.passedSeeds(), Long.getLong("conditional.seeds", 0)) >= FULL_RUN_SEEDS) {
+                Registers.requireEnough(run.coverage(), FULL_RUN_HISTORIES);
                 run.coverage()
                         .requireAll(
                                 "combined step",

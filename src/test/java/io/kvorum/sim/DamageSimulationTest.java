@@ -10,13 +10,13 @@ import org.junit.jupiter.api.Test;
 
 /** Runs {@link DamageRun} over many seeds. Select them with {@code -Ddamage.*}; see {@link SeedTest}. */
 class DamageSimulationTest {
-    private static final int SEEDS_OF_A_PROOF = 15;
+    private static final int MIN_SEEDS_FOR_COVERAGE = 15;
 
     @Test
     @Tag("seeds")
-    void no_damage_to_one_directory_causes_a_wrong_answer_or_harms_another_node() {
+    void damage_to_one_directory_causes_no_wrong_response_and_harms_no_other_node() {
         new SeedTest("damage", DamageSimulationTest.class, 1, DamageSimulationTest::run).run(run -> {
-            if (run.seeds() >= SEEDS_OF_A_PROOF) {
+            if (run.passedSeeds() >= MIN_SEEDS_FOR_COVERAGE) {
                 run.coverage()
                         .requireAll(
                                 "damaged wal.ndjson",
@@ -39,7 +39,7 @@ class DamageSimulationTest {
                 seed,
                 time.traceHash(),
                 time.nowNanos(),
-                time.happened(),
+                time.eventCount(),
                 counts,
                 run.cluster().coverage());
     }

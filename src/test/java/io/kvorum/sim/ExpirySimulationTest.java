@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 class ExpirySimulationTest {
     @Test
     @Tag("seeds")
-    void what_has_ended_goes_soon_and_brings_nothing_back() {
-        new SeedTest("expiry", ExpirySimulationTest.class, 1, Simulation::runEnding)
+    void expired_values_are_purged_promptly_without_resurrecting_older_ones() {
+        new SeedTest("expiry", ExpirySimulationTest.class, 1, Simulation::runExpiring)
                 .run("ended record removed", "tombstones purged", "node let go");
     }
 }

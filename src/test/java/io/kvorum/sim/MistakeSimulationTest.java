@@ -10,13 +10,13 @@ import org.junit.jupiter.api.Test;
 
 /** Runs {@link CarelessOperator} over many seeds. Select them with {@code -Dmistakes.*}; see {@link SeedTest}. */
 class MistakeSimulationTest {
-    private static final int SEEDS_OF_A_PROOF = 15;
+    private static final int MIN_SEEDS_FOR_COVERAGE = 15;
 
     @Test
     @Tag("seeds")
-    void no_ordinary_mistake_loses_a_write_or_brings_a_deleted_or_foreign_key() {
+    void operator_mistakes_lose_no_write_and_expose_no_deleted_or_foreign_key() {
         new SeedTest("mistakes", MistakeSimulationTest.class, 1, MistakeSimulationTest::run).run(run -> {
-            if (run.seeds() >= SEEDS_OF_A_PROOF) {
+            if (run.passedSeeds() >= MIN_SEEDS_FOR_COVERAGE) {
                 run.coverage()
                         .requireAll(
                                 "wrong address joined",
@@ -39,7 +39,7 @@ class MistakeSimulationTest {
                 seed,
                 time.traceHash(),
                 time.nowNanos(),
-                time.happened(),
+                time.eventCount(),
                 counts,
                 operator.cluster().coverage());
     }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
  * <p>In a fifth of the seeds with faults, a member or joining node reboots for one or two minutes just after a move has
  * begun. In half of those nothing else goes wrong, and the move must wait for it if the next layout keeps its quorums.
  *
- * <p>Every seventh seed first kills a member or a zone for good ({@code MoveDeaths}), in clusters of up to 12 nodes.
+ * <p>Every seventh seed first kills a member or a zone for good ({@code MoveOutages}), in clusters of up to 12 nodes.
  * The operator then adds, removes and replaces nodes, and the remaining dead return at the end. Half of these seeds
  * purge in between. Two thirds have no other faults, so no request may fail, and none asks for all replicas after the
  * death. Reads of one replica must still see the earlier {@code w=all} writes.
@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("medium")
 class MoveSimulationTest {
-    private static final int SEEDS_OF_A_PROOF = 60;
-    private static final String[] OF_A_PROOF = {
+    private static final int MIN_SEEDS_FOR_COMMON_PATHS = 60;
+    private static final String[] COMMON_PATHS = {
         "move called off",
         "switched without a dead member",
         "switched from n=1 to n=3",
@@ -46,9 +46,9 @@ class MoveSimulationTest {
         Registers.HISTORIES
     };
 
-    private static final int SEEDS_OF_A_SEARCH = 300;
+    private static final int MIN_SEEDS_FOR_RARE_PATHS = 300;
     /** Sixty seeds reach each of these only a few times, and may miss one by chance. */
-    private static final String[] OF_A_SEARCH = {
+    private static final String[] RARE_PATHS = {
         "switched from n=5 to n=3",
         "switched W and R",
         "zone lost",
@@ -66,14 +66,14 @@ class MoveSimulationTest {
 
     @Test
     @Tag("seeds")
-    void moves_end_and_keep_every_promise() {
+    void moves_complete_and_preserve_every_invariant() {
         new SeedTest("move", MoveSimulationTest.class, 2, Simulation::runMoving).run(run -> {
             run.coverage().requireAll("move begun", "move switched");
-            if (run.seeds() >= SEEDS_OF_A_PROOF) {
-                run.coverage().requireAll(OF_A_PROOF);
+            if (run.passedSeeds() >= MIN_SEEDS_FOR_COMMON_PATHS) {
+                run.coverage().requireAll(COMMON_PATHS);
             }
-            if (run.seeds() >= SEEDS_OF_A_SEARCH) {
-                run.coverage().requireAll(OF_A_SEARCH);
+            if (run.passedSeeds() >= MIN_SEEDS_FOR_RARE_PATHS) {
+                run.coverage().requireAll(RARE_PATHS);
             }
         });
     }
@@ -81,7 +81,7 @@ class MoveSimulationTest {
     /** The seed has no faults, and its writes with {@code ttl=keep} are Paxos rounds. */
     @Test
     @Tag("long")
-    void without_faults_only_writes_that_compete_for_a_key_end_unknown() {
+    void without_faults_only_contended_writes_have_unknown_outcomes() {
         long seed = 3_029_738_111_121L;
         Simulation.runMoving(seed, Tuning.draw(seed), null).coverage().requireAll("outcome unknown under contention");
     }

@@ -39,7 +39,7 @@ class PurgeSimulationTest {
     /** These seeds have three nodes and few other faults, so purges precede the rollback. If several disks roll back, one node is full. */
     @Test
     @Tag("long")
-    void old_files_give_up_only_what_was_deleted() {
+    void restored_nodes_discard_only_deleted_values() {
         Coverage coverage = new Coverage();
         for (long seed : new long[] {351, 25206, 519, 23598, 903, 10350, 204, 993}) {
             System.out.println("Seed " + seed);
@@ -60,7 +60,7 @@ class PurgeSimulationTest {
 
     @Test
     @Tag("long")
-    void dead_members_hold_back_only_their_own_keys() {
+    void dead_members_block_only_the_purge_of_their_own_keys() {
         Coverage coverage = new Coverage();
         for (long seed : new long[] {4, 10, 16}) {
             System.out.println("Seed " + seed);
@@ -73,7 +73,7 @@ class PurgeSimulationTest {
     /** A replica leaves, and then both remaining disks that hold its write are rolled back to before that write. */
     @Test
     @Tag("long")
-    void node_that_has_left_and_handed_over_is_no_holder_of_a_write() {
+    void departed_node_no_longer_counts_as_a_copy_after_its_handover() {
         long seed = 771204222;
         Simulation.runPurging(seed, Tuning.draw(seed), null)
                 .coverage()
@@ -83,7 +83,7 @@ class PurgeSimulationTest {
     /** Three full replicas refuse a future build's write until an early purge of its key frees memory. */
     @Test
     @Tag("long")
-    void write_of_a_later_build_does_not_outlast_an_early_purge() {
+    void write_of_a_future_build_does_not_survive_an_early_purge() {
         long seed = 790_783_671_731L;
         Simulation.runPurging(seed, Tuning.draw(seed), null)
                 .coverage()

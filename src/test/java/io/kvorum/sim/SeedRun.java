@@ -25,23 +25,24 @@ final class SeedRun {
     private final LongFunction<Simulation.Report> simulation;
     private final Coverage coverage = new Coverage();
     private final List<Failure> failures = new ArrayList<>();
-    private final long from;
+    private final long firstSeed;
     /** The highest seed that has been started. */
-    private long last;
-    private long seeds;
+    private long lastSeed;
+
+    private long passedSeeds;
     private long operations;
-    private long acknowledged;
+    private long successfulOperations;
     private long virtualNanos;
     private long events;
 
-    private SeedRun(LongFunction<Simulation.Report> simulation, long from) {
+    private SeedRun(LongFunction<Simulation.Report> simulation, long firstSeed) {
         this.simulation = simulation;
-        this.from = from;
-        this.last = from;
+        this.firstSeed = firstSeed;
+        this.lastSeed = firstSeed;
     }
 
     /** Returns a random starting point, so that successive runs explore different seeds. */
-    static long fresh() {
+    static long randomFirstSeed() {
         return ThreadLocalRandom.current().nextLong(1L << 40);
     }
 
@@ -54,27 +55,27 @@ final class SeedRun {
      * @param simulation runs one seed
      * @param threads the number of seeds that run in parallel
      */
-    static SeedRun of(
+    static SeedRun execute(
             LongFunction<Simulation.Report> simulation,
-            long from,
+            long firstSeed,
             long count,
-            Duration longest,
+            Duration timeLimit,
             int maxFailures,
             int threads) {
-        SeedRun run = new SeedRun(simulation, from);
-        AtomicLong next = new AtomicLong(from);
+        SeedRun run = new SeedRun(simulation, firstSeed);
+        AtomicLong next = new AtomicLong(firstSeed);
         long start = System.nanoTime();
         ExecutorService executor = Executors.newFixedThreadPool(threads);
         try {
             List<Future<?>> workers = new ArrayList<>();
             for (int i = 0; i < threads; i++) {
                 workers.add(executor.submit(() -> {
-                    for (long seed = next.getAndIncrement(); seed < from + count; seed = next.getAndIncrement()) {
-                        boolean late = System.nanoTime() - start > longest.toNanos();
-                        if (late || run.failed() >= maxFailures) {
+                    for (long seed = next.getAndIncrement(); seed < firstSeed + count; seed = next.getAndIncrement()) {
+                        boolean timedOut = System.nanoTime() - start > timeLimit.toNanos();
+                        if (timedOut || run.failureCount() >= maxFailures) {
                             return;
                         }
-                        run.one(seed);
+                        run.runSeed(seed);
                     }
                 }));
             }
@@ -92,43 +93,43 @@ final class SeedRun {
         return run;
     }
 
-    private void one(long seed) {
-        began(seed);
+    private void runSeed(long seed) {
+        recordStart(seed);
         try {
-            add(simulation.apply(seed));
+            recordPass(simulation.apply(seed));
         } catch (Violation violation) {
-            fail(seed, violation);
+            recordFailure(seed, violation);
         } catch (RuntimeException e) {
-            fail(seed, new Violation(Promise.NO_SURPRISE, "The simulation itself failed: " + e, e));
+            recordFailure(seed, new Violation(Promise.NO_SURPRISE, "The simulation itself failed: " + e, e));
         }
     }
 
-    private synchronized void began(long seed) {
-        last = Math.max(last, seed);
+    private synchronized void recordStart(long seed) {
+        lastSeed = Math.max(lastSeed, seed);
     }
 
-    private synchronized void add(Simulation.Report report) {
-        seeds++;
+    private synchronized void recordPass(Simulation.Report report) {
+        passedSeeds++;
         operations += report.counts().writes() + report.counts().reads();
-        acknowledged += report.counts().acknowledged() + report.counts().answered();
+        successfulOperations += report.counts().acknowledged() + report.counts().answered();
         virtualNanos += report.virtualNanos();
         events += report.events();
         coverage.addAll(report.coverage());
     }
 
-    private synchronized void fail(long seed, Violation violation) {
+    private synchronized void recordFailure(long seed, Violation violation) {
         // Report it now, because the summary of a long run may be hours away.
         System.out.println("Seed " + seed + " fails: " + violation.promise().text());
         failures.add(new Failure(seed, violation));
     }
 
-    private synchronized int failed() {
+    private synchronized int failureCount() {
         return failures.size();
     }
 
     /** Returns the number of seeds that passed. */
-    synchronized long seeds() {
-        return seeds;
+    synchronized long passedSeeds() {
+        return passedSeeds;
     }
 
     synchronized List<Failure> failures() {
@@ -144,13 +145,13 @@ final class SeedRun {
         return String.format(
                 Locale.ROOT,
                 "%,d seeds from %d to %d, %,d failed; %.1f virtual hours, %,d operations, %,d of them answered, %,d events%n%s",
-                seeds + failures.size(),
-                from,
-                last,
+                passedSeeds + failures.size(),
+                firstSeed,
+                lastSeed,
                 failures.size(),
                 virtualNanos / 3.6e12,
                 operations,
-                acknowledged,
+                successfulOperations,
                 events,
                 coverage);
     }

@@ -22,15 +22,16 @@ import java.util.stream.LongStream;
  *   <li>{@code -Dsim.tuned=false} uses {@link Tuning#NONE} instead of deriving a {@link Tuning} from each seed.
  * </ul>
  *
- * @param name the prefix of the system properties
- * @param test the JUnit class to name in the replay command
+ * @param prefix the prefix of the system properties
+ * @param testClass the JUnit class to name in the replay command
  * @param firstSeed the first of the two default seeds
  * @param simulation runs a single seed
  */
-record SeedTest(String name, Class<?> test, long firstSeed, Simulator simulation) {
+record SeedTest(String prefix, Class<?> testClass, long firstSeed, Simulator simulation) {
     private static final int DEFAULT_SEEDS = 2;
     /** No further seeds are started once this many have failed. */
     private static final int MAX_FAILURES = 5;
+
     private static final int MAX_TUNINGS = 200;
 
     /** Simulates one seed, and throws a {@code Violation} if an invariant does not hold. A null log disables logging. */
@@ -44,11 +45,11 @@ record SeedTest(String name, Class<?> test, long firstSeed, Simulator simulation
      * <p>This keeps regression tests of rare races effective. The seed fixes the fault schedule, but whether a fault hits the race depends
      * on the timing of every earlier message, which unrelated changes shift. Each tuning gives a different timing.
      */
-    static void requireInSomeTuning(Simulator simulation, long seed, String mustHappen) {
+    static void requireCoverageInSomeTuning(Simulator simulation, long seed, String requiredCoverage) {
         assertThat(LongStream.range(0, MAX_TUNINGS)
                         .mapToObj(tuningSeed -> simulation.run(seed, Tuning.draw(tuningSeed), null))
-                        .anyMatch(report -> report.coverage().times(mustHappen) > 0))
-                .as("a run of seed %d with \"%s\"", seed, mustHappen)
+                        .anyMatch(report -> report.coverage().times(requiredCoverage) > 0))
+                .as("a run of seed %d with \"%s\"", seed, requiredCoverage)
                 .isTrue();
     }
 
@@ -58,54 +59,55 @@ record SeedTest(String name, Class<?> test, long firstSeed, Simulator simulation
     }
 
     private boolean isTuned() {
-        return Boolean.parseBoolean(System.getProperty(name + ".tuned", "true"));
+        return Boolean.parseBoolean(System.getProperty(prefix + ".tuned", "true"));
     }
 
     /** Runs the seeds, and requires that each of these coverage points is reached by at least one of them. */
-    void run(String... mustHappen) {
-        run(run -> run.coverage().requireAll(mustHappen));
+    void run(String... requiredCoverage) {
+        run(results -> results.coverage().requireAll(requiredCoverage));
     }
 
     /** Runs the seeds, and then applies a custom coverage check to their combined results. */
-    void run(Consumer<SeedRun> enough) {
-        run(enough, failure -> {});
+    void run(Consumer<SeedRun> coverageCheck) {
+        run(coverageCheck, failure -> {});
     }
 
     /**
      * Runs the seeds in parallel, prints a summary, and asserts that all passed.
      *
-     * @param enough asserts on the combined results; it is skipped when a single seed is replayed
-     * @param examine prints further diagnostics for each failed seed
+     * @param coverageCheck asserts on the combined results; it is skipped when a single seed is replayed
+     * @param diagnose prints further diagnostics for each failed seed
      */
-    void run(Consumer<SeedRun> enough, Consumer<SeedRun.Failure> examine) {
-        Long minutes = Long.getLong(name + ".minutes");
-        long seeds = Long.getLong(name + ".seeds", minutes == null ? DEFAULT_SEEDS : Integer.MAX_VALUE);
-        long from = Long.getLong(name + ".from", minutes == null ? firstSeed : SeedRun.fresh());
-        if (seeds == 1 && Boolean.getBoolean(name + ".log")) {
+    void run(Consumer<SeedRun> coverageCheck, Consumer<SeedRun.Failure> diagnose) {
+        Long minutes = Long.getLong(prefix + ".minutes");
+        long seeds = Long.getLong(prefix + ".seeds", minutes == null ? DEFAULT_SEEDS : Integer.MAX_VALUE);
+        long from = Long.getLong(prefix + ".from", minutes == null ? firstSeed : SeedRun.randomFirstSeed());
+        if (seeds == 1 && Boolean.getBoolean(prefix + ".log")) {
             System.out.println(simulation.run(from, tuning(from), System.out::println));
             return;
         }
-        SeedRun run = SeedRun.of(
+        SeedRun results = SeedRun.execute(
                 seed -> simulation.run(seed, tuning(seed), null),
                 from,
                 seeds,
                 minutes == null ? SeedRun.UNLIMITED : Duration.ofMinutes(minutes),
                 MAX_FAILURES,
                 Runtime.getRuntime().availableProcessors());
-        System.out.println(run);
-        run.failures().forEach(failure -> {
-            explain(failure);
-            examine.accept(failure);
+        System.out.println(results);
+        results.failures().forEach(failure -> {
+            printReplayCommand(failure);
+            diagnose.accept(failure);
         });
-        assertThat(run.failures()).as("seeds that violated an invariant").isEmpty();
-        if (run.seeds() >= DEFAULT_SEEDS) {
-            enough.accept(run);
+        assertThat(results.failures()).as("seeds that violated an invariant").isEmpty();
+        if (results.passedSeeds() >= DEFAULT_SEEDS) {
+            coverageCheck.accept(results);
         }
     }
 
-    private void explain(SeedRun.Failure failure) {
+    private void printReplayCommand(SeedRun.Failure failure) {
         System.out.println("Seed " + failure.seed() + ": " + failure.violation().getMessage()
-                + "\nReplay: mvn test -Dtest=" + test.getSimpleName() + " -D" + name + ".seeds=1 -D" + name + ".from="
-                + failure.seed() + " -D" + name + ".log=true" + (isTuned() ? "" : " -D" + name + ".tuned=false"));
+                + "\nReplay: mvn test -Dtest=" + testClass.getSimpleName() + " -D" + prefix + ".seeds=1 -D" + prefix
+                + ".from="
+                + failure.seed() + " -D" + prefix + ".log=true" + (isTuned() ? "" : " -D" + prefix + ".tuned=false"));
     }
 }

@@ -11,29 +11,29 @@ final class Shrinker {
     private Shrinker() {}
 
     /** Returns a subset of the faults that reproduces the violation, and from which no single fault can be removed. */
-    static List<Fault> shrink(long seed, Tuning tuning, List<Fault> faults, Violation.Promise promise) {
+    static List<Fault> shrink(long seed, Tuning tuning, List<Fault> faults, Violation.Promise invariant) {
         List<Fault> needed = new ArrayList<>(faults);
-        boolean smaller = true;
-        while (smaller) {
-            smaller = false;
+        boolean shrunk = true;
+        while (shrunk) {
+            shrunk = false;
             for (int i = needed.size() - 1; i >= 0; i--) {
-                List<Fault> fewer = new ArrayList<>(needed);
-                fewer.remove(i);
-                if (breaks(seed, tuning, fewer, promise)) {
-                    needed = fewer;
-                    smaller = true;
+                List<Fault> candidate = new ArrayList<>(needed);
+                candidate.remove(i);
+                if (stillFails(seed, tuning, candidate, invariant)) {
+                    needed = candidate;
+                    shrunk = true;
                 }
             }
         }
         return needed;
     }
 
-    private static boolean breaks(long seed, Tuning tuning, List<Fault> faults, Violation.Promise promise) {
+    private static boolean stillFails(long seed, Tuning tuning, List<Fault> faults, Violation.Promise invariant) {
         try {
             Simulation.run(seed, tuning, faults, null);
             return false;
         } catch (Violation violation) {
-            return violation.promise() == promise;
+            return violation.promise() == invariant;
         }
     }
 }

@@ -22,13 +22,13 @@ public final class SimulatedSeeds {
             Simulation.run(seed, tuned ? Tuning.draw(seed) : Tuning.NONE, null);
             return new String[0];
         } catch (Violation violation) {
-            return named(violation);
+            return describe(violation);
         } catch (RuntimeException e) {
-            return named(new Violation(Promise.NO_SURPRISE, "The simulation itself failed: " + e, e));
+            return describe(new Violation(Promise.NO_SURPRISE, "The simulation itself failed: " + e, e));
         }
     }
 
-    private static String[] named(Violation violation) {
+    private static String[] describe(Violation violation) {
         return new String[] {violation.promise().name(), violation.getMessage()};
     }
 }

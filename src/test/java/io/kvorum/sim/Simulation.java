@@ -19,19 +19,19 @@ import io.kvorum.sim.cluster.SimProcess;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.cluster.Tuning;
 import io.kvorum.sim.cluster.Upgrade;
-import io.kvorum.sim.expiry.PurgeAftermath;
+import io.kvorum.sim.expiry.PurgeFinalChecks;
 import io.kvorum.sim.faults.Fault;
-import io.kvorum.sim.faults.FaultPlayer;
+import io.kvorum.sim.faults.FaultInjector;
 import io.kvorum.sim.faults.LargeCluster;
 import io.kvorum.sim.faults.LastingDeaths;
 import io.kvorum.sim.faults.Rollback;
 import io.kvorum.sim.moves.MoveRun;
 import io.kvorum.sim.moves.MoveScenario;
-import io.kvorum.sim.paxos.RegisterAftermath;
-import io.kvorum.sim.paxos.RegisterLoad;
+import io.kvorum.sim.paxos.RegisterFinalChecks;
+import io.kvorum.sim.paxos.RegisterWorkload;
 import io.kvorum.sim.runtime.SimClock;
-import io.kvorum.sim.watch.WatchLoad;
 import io.kvorum.sim.watch.WatchPlan;
+import io.kvorum.sim.watch.WatchWorkload;
 import io.kvorum.testing.Coverage;
 import io.kvorum.version.Expiry;
 import io.kvorum.version.Record;
@@ -61,13 +61,13 @@ import java.util.function.Consumer;
  */
 final class Simulation {
     private static final long SECOND = 1_000_000_000L;
-    private static final long STARTS_WITHIN = 20 * SECOND;
-    private static final long LONGEST_WORK = 4 * 3_600 * SECOND;
-    private static final long QUIET_AFTER = 12 * SECOND;
+    private static final long STARTUP_TIMEOUT_NANOS = 20 * SECOND;
+    private static final long WORKLOAD_TIMEOUT_NANOS = 4 * 3_600 * SECOND;
+    private static final long QUIESCENCE_NANOS = 12 * SECOND;
     private static final String LAST_KEY = "last";
 
     /** Faults that can resurrect a deleted value once its tombstone has been purged. */
-    private static final Set<Fault.Kind> BRING_BACK_OLD_RECORDS = Set.of(Fault.Kind.OLD_DISK, Fault.Kind.BIT_FLIP);
+    private static final Set<Fault.Kind> RESURRECTING_FAULTS = Set.of(Fault.Kind.OLD_DISK, Fault.Kind.BIT_FLIP);
 
     private final long seed;
     private final SimSettings settings;
@@ -81,9 +81,9 @@ final class Simulation {
     /** The workload that lists with a delimiter. It is set together with {@link #lister}. */
     private SimDirectoryLister directoryLister;
     /** The workload of conditional writes, or null if this variant has none. */
-    private RegisterLoad conditional;
+    private RegisterWorkload registerWorkload;
     /** The workload of watches, or null if this variant has none. */
-    private WatchLoad watching;
+    private WatchWorkload watchWorkload;
     /** The plan for rolling disks back past a purge, or null if this variant has none. */
     private Rollback rollback;
     /** The plan for keeping members down during purges, or null if this variant has none. */
@@ -102,11 +102,11 @@ final class Simulation {
     private Simulation(
             long seed,
             SimSettings settings,
-            JsonObject more,
+            JsonObject extraConfig,
             List<Fault> faults,
             Upgrade upgrade,
             Consumer<String> log) {
-        this(seed, new SimCluster(settings, more, upgrade.atFirst(), seed, log), faults, upgrade);
+        this(seed, new SimCluster(settings, extraConfig, upgrade.atFirst(), seed, log), faults, upgrade);
     }
 
     private Simulation(long seed, SimCluster cluster, List<Fault> faults, Upgrade upgrade) {
@@ -136,7 +136,7 @@ final class Simulation {
     }
 
     private static List<Fault> faults(long seed, SimSettings settings) {
-        return Fault.draw(new Random(seed + 2), settings, settings.lengthMillis());
+        return Fault.draw(new Random(seed + 2), settings, settings.durationMillis());
     }
 
     /**
@@ -157,9 +157,10 @@ final class Simulation {
     static Report run(long seed, Tuning tuning, List<Fault> faults, Consumer<String> log) {
         if (LargeCluster.isDrawn(seed, tuning)) {
             LargeCluster large = LargeCluster.draw(seed, settings(seed));
-            Simulation simulation = new Simulation(seed, large.settings(), faults, Upgrade.done(large.settings()), log);
+            Simulation simulation =
+                    new Simulation(seed, large.settings(), faults, Upgrade.completed(large.settings()), log);
             simulation.hasZones = true;
-            large.nameZones(simulation.cluster);
+            large.assignZones(simulation.cluster);
             return simulation.run(tuning.withSmallBacklog());
         }
         return new Simulation(seed, settings(seed), faults, upgrade(seed, settings(seed)), log).run(tuning);
@@ -172,7 +173,7 @@ final class Simulation {
     }
 
     private static Upgrade upgrade(long seed, SimSettings settings) {
-        return Upgrade.draw(seed, settings, settings.lengthMillis());
+        return Upgrade.draw(seed, settings, settings.durationMillis());
     }
 
     /**
@@ -187,17 +188,17 @@ final class Simulation {
         }
         SimSettings settings = settings(seed).purging();
         // Only the highest levels purge early, and few seeds have a quota.
-        Upgrade upgrade = tuning.quotas().isEmpty() ? upgrade(seed, settings) : Upgrade.done(settings);
-        return new Simulation(seed, settings, faultsBesidePurges(seed, settings), upgrade, log).run(tuning);
+        Upgrade upgrade = tuning.quotas().isEmpty() ? upgrade(seed, settings) : Upgrade.completed(settings);
+        return new Simulation(seed, settings, purgeSafeFaults(seed, settings), upgrade, log).run(tuning);
     }
 
     /** Runs a seed that rolls disks back to their state before a purge. */
     private static Report runRollback(long seed, Tuning tuning, Consumer<String> log) {
         Rollback rollback = Rollback.draw(seed, settings(seed));
         SimSettings settings = rollback.settings();
-        List<Fault> faults = new ArrayList<>(faultsBesidePurges(seed, settings));
+        List<Fault> faults = new ArrayList<>(purgeSafeFaults(seed, settings));
         faults.addAll(rollback.faults());
-        Simulation simulation = new Simulation(seed, settings, faults, Upgrade.done(settings), log);
+        Simulation simulation = new Simulation(seed, settings, faults, Upgrade.completed(settings), log);
         simulation.rollback = rollback;
         simulation.cluster.log(rollback::toString);
         rollback.prepare(simulation.cluster);
@@ -208,23 +209,23 @@ final class Simulation {
     private static Report runLastingDeaths(long seed, Tuning tuning, Consumer<String> log) {
         LastingDeaths deaths = LastingDeaths.draw(seed, settings(seed));
         Simulation simulation =
-                new Simulation(seed, deaths.settings(), List.of(), Upgrade.done(deaths.settings()), log);
+                new Simulation(seed, deaths.settings(), List.of(), Upgrade.completed(deaths.settings()), log);
         simulation.deaths = deaths;
         simulation.cluster.log(deaths::toString);
         deaths.prepare(simulation.cluster);
         return simulation.run(tuning.withAmpleMemory());
     }
 
-    private static List<Fault> faultsBesidePurges(long seed, SimSettings settings) {
+    private static List<Fault> purgeSafeFaults(long seed, SimSettings settings) {
         return faults(seed, settings).stream()
-                .filter(fault -> !BRING_BACK_OLD_RECORDS.contains(fault.kind()))
+                .filter(fault -> !RESURRECTING_FAULTS.contains(fault.kind()))
                 .toList();
     }
 
     /** Runs a seed whose clients continuously list keys. One seed in four draws a random {@link Upgrade}. */
     static Report runListing(long seed, Tuning tuning, Consumer<String> log) {
         SimSettings settings = settings(seed);
-        Upgrade upgrade = seed % 4 == 0 ? upgrade(seed, settings) : Upgrade.done(settings);
+        Upgrade upgrade = seed % 4 == 0 ? upgrade(seed, settings) : Upgrade.completed(settings);
         Simulation simulation = new Simulation(seed, settings, faults(seed, settings), upgrade, log);
         simulation.lister = new SimLister(simulation.cluster, new Random(seed + 5));
         simulation.directoryLister = new SimDirectoryLister(simulation.cluster, new Random(seed + 6));
@@ -235,10 +236,10 @@ final class Simulation {
      * Runs a seed whose clients write values with and without TTLs, in a cluster that purges tombstones. One seed in four draws a random
      * {@link Upgrade}; TTLs are then refused until all nodes run the current build.
      */
-    static Report runEnding(long seed, Tuning tuning, Consumer<String> log) {
-        SimSettings settings = settings(seed).purging().ending();
-        List<Fault> faults = faultsBesidePurges(seed, settings);
-        Upgrade upgrade = seed % 4 == 0 ? upgrade(seed, settings) : Upgrade.done(settings);
+    static Report runExpiring(long seed, Tuning tuning, Consumer<String> log) {
+        SimSettings settings = settings(seed).purging().expiring();
+        List<Fault> faults = purgeSafeFaults(seed, settings);
+        Upgrade upgrade = seed % 4 == 0 ? upgrade(seed, settings) : Upgrade.completed(settings);
         return new Simulation(seed, settings, faults, upgrade, log).run(tuning);
     }
 
@@ -247,23 +248,24 @@ final class Simulation {
         boolean purges = seed % 4 == 0;
         SimSettings settings =
                 purges ? settings(seed).conditional().purging() : settings(seed).conditional();
-        List<Fault> faults = Fault.drawForRounds(new Random(seed + 2), settings, settings.lengthMillis());
-        faults.removeIf(fault -> purges && BRING_BACK_OLD_RECORDS.contains(fault.kind()));
-        Upgrade upgrade = seed % 10 == 9 ? Upgrade.early(settings) : Upgrade.done(settings);
+        List<Fault> faults = Fault.drawForPaxos(new Random(seed + 2), settings, settings.durationMillis());
+        faults.removeIf(fault -> purges && RESURRECTING_FAULTS.contains(fault.kind()));
+        Upgrade upgrade = seed % 10 == 9 ? Upgrade.early(settings) : Upgrade.completed(settings);
         Simulation simulation = new Simulation(seed, settings, faults, upgrade, log);
-        simulation.conditional = new RegisterLoad(simulation.cluster, faults, new Random(seed + 5));
+        simulation.registerWorkload = new RegisterWorkload(simulation.cluster, faults, new Random(seed + 5));
         return simulation.run(tuning);
     }
 
     /** Runs a seed in which clocks are hours off. Odd seeds write values with TTLs, and even seeds write conditionally. */
     static Report runWrongClocks(long seed, Tuning tuning, Consumer<String> log) {
-        boolean rounds = seed % 2 == 0;
-        SimSettings settings =
-                rounds ? settings(seed).conditional() : settings(seed).purging().ending();
-        List<Fault> faults = Fault.drawWrongClocks(new Random(seed + 2), settings, settings.lengthMillis());
-        Simulation simulation = new Simulation(seed, settings, faults, Upgrade.done(settings), log);
-        if (rounds) {
-            simulation.conditional = new RegisterLoad(simulation.cluster, faults, new Random(seed + 5));
+        boolean usesPaxos = seed % 2 == 0;
+        SimSettings settings = usesPaxos
+                ? settings(seed).conditional()
+                : settings(seed).purging().expiring();
+        List<Fault> faults = Fault.drawWrongClocks(new Random(seed + 2), settings, settings.durationMillis());
+        Simulation simulation = new Simulation(seed, settings, faults, Upgrade.completed(settings), log);
+        if (usesPaxos) {
+            simulation.registerWorkload = new RegisterWorkload(simulation.cluster, faults, new Random(seed + 5));
         }
         return simulation.run(tuning);
     }
@@ -277,81 +279,82 @@ final class Simulation {
         Simulation simulation =
                 new Simulation(seed, plan.settings(), plan.config(), plan.faults(), plan.upgrade(), log);
         simulation.cluster.log(plan::toString);
-        plan.nameZones(simulation.cluster);
-        simulation.watching = new WatchLoad(simulation.cluster, plan, new Random(seed * Upgrade.SPREAD + 5));
-        simulation.comeUp(tuning.withAmpleMemory());
-        simulation.cluster.lostVotes().watch();
-        simulation.work();
+        plan.assignZones(simulation.cluster);
+        simulation.watchWorkload =
+                new WatchWorkload(simulation.cluster, plan, new Random(seed * Upgrade.SEED_MULTIPLIER + 5));
+        simulation.startCluster(tuning.withAmpleMemory());
+        simulation.cluster.lostVotes().poll();
+        simulation.runWorkload();
         simulation.heal();
-        if (plan.keepsReservedKeys()) {
+        if (plan.supportsConditionalWrites()) {
             simulation.confirmIfVotesAreLost();
         }
-        simulation.watching.judgeEnd(simulation.anyMember());
-        simulation.judgeRoom();
-        simulation.watching.judgeOutage(simulation.members());
+        simulation.watchWorkload.checkConverged(simulation.anyMember());
+        simulation.checkSpaceReclaimed();
+        simulation.watchWorkload.checkOutage(simulation.members());
         return simulation.report();
     }
 
     /** Runs a seed in which an operator changes the layout under a mixed workload. */
     static Report runMoving(long seed, Tuning tuning, Consumer<String> log) {
         MoveScenario scenario = MoveScenario.draw(seed);
-        Upgrade upgrade = Upgrade.done(scenario.settings());
+        Upgrade upgrade = Upgrade.completed(scenario.settings());
         SimCluster cluster = new SimCluster(scenario.settings(), new JsonObject(), upgrade.atFirst(), true, seed, log);
         Simulation simulation = new Simulation(seed, cluster, List.of(), upgrade);
-        MoveRun moves = new MoveRun(cluster, scenario, new Random(seed * Upgrade.SPREAD + 5));
-        simulation.conditional = moves.load().registers();
-        simulation.comeUp(tuning.withAmpleMemory());
-        moves.play();
-        simulation.heal(scenario.isCalm() ? 0 : 2 * SECOND);
-        if (moves.load().watches() != null) {
-            moves.load().watches().judgeEnd(simulation.anyMember());
+        MoveRun moves = new MoveRun(cluster, scenario, new Random(seed * Upgrade.SEED_MULTIPLIER + 5));
+        simulation.registerWorkload = moves.workload().registers();
+        simulation.startCluster(tuning.withAmpleMemory());
+        moves.run();
+        simulation.heal(scenario.isFaultFree() ? 0 : 2 * SECOND);
+        if (moves.workload().watches() != null) {
+            moves.workload().watches().checkConverged(simulation.anyMember());
         }
         // Simulating pings takes most of a seed's CPU time, so only one in four purging clusters waits for its last
         // purge.
         boolean awaitsPurge = seed % 16 == 0;
-        simulation.judgeRegisters(awaitsPurge);
-        simulation.readEverything();
-        simulation.writeEverywhere();
-        cluster.time().run(simulation.awaitsCleanup() ? QUIET_AFTER : SECOND);
+        simulation.checkRegisters(awaitsPurge);
+        simulation.readAllKeys();
+        simulation.writeThroughEveryNode();
+        cluster.time().advance(simulation.awaitsCleanup() ? QUIESCENCE_NANOS : SECOND);
         if (awaitsPurge) {
-            cluster.time().run(SimSettings.SHORT_KEEP_SECONDS * SECOND);
+            cluster.time().advance(SimSettings.SHORT_KEEP_SECONDS * SECOND);
             simulation.awaitPurge();
         }
-        simulation.compareReplicas();
-        simulation.judgeRoom();
+        simulation.checkConvergence();
+        simulation.checkSpaceReclaimed();
         return simulation.report();
     }
 
     private Report run(Tuning tuning) {
-        comeUp(conditional == null ? tuning : tuning.withAmpleMemory());
-        work();
+        startCluster(registerWorkload == null ? tuning : tuning.withAmpleMemory());
+        runWorkload();
         heal();
-        judgeRegisters(true);
+        checkRegisters(true);
         // Even seeds converge by read repair, odd ones by anti-entropy. Runs with TTLs always need reads: a replica
         // that purged a key before it was rewritten has seen less of its history, which anti-entropy detects only once
         // a day.
         if (seed % 2 == 0 || settings.endingPercent() > 0) {
-            readEverything();
+            readAllKeys();
         } else {
-            awaitComparisons();
+            awaitAntiEntropy();
         }
-        writeEverywhere();
-        cluster.time().run(QUIET_AFTER);
-        judgeRoom();
+        writeThroughEveryNode();
+        cluster.time().advance(QUIESCENCE_NANOS);
+        checkSpaceReclaimed();
         awaitPurge();
-        compareReplicas();
+        checkConvergence();
         return report();
     }
 
-    private void judgeRegisters(boolean awaitsPurge) {
-        if (conditional != null) {
+    private void checkRegisters(boolean awaitsPurge) {
+        if (registerWorkload != null) {
             cluster.history().verify();
-            new RegisterAftermath(cluster, conditional.registers(), members(), random).judge(awaitsPurge);
+            new RegisterFinalChecks(cluster, registerWorkload.registers(), members(), random).check(awaitsPurge);
         }
     }
 
-    private void judgeRoom() {
-        new PurgeAftermath(cluster).judge(members());
+    private void checkSpaceReclaimed() {
+        new PurgeFinalChecks(cluster).check(members());
     }
 
     private Report report() {
@@ -360,16 +363,16 @@ final class Simulation {
                 seed,
                 cluster.time().traceHash(),
                 cluster.time().nowNanos(),
-                cluster.time().happened(),
+                cluster.time().eventCount(),
                 cluster.history().counts(),
                 cluster.coverage());
     }
 
-    private void comeUp(Tuning tuning) {
+    private void startCluster(Tuning tuning) {
         cluster.tune(tuning);
         cluster.log(() -> settings + ", " + upgrade + ", " + tuning);
         cluster.nodes().stream().limit(settings.nodes()).forEach(SimNode::start);
-        boolean up = cluster.time().runUntil(() -> settledNodes() == settings.nodes(), STARTS_WITHIN);
+        boolean up = cluster.time().runUntil(() -> settledNodes() == settings.nodes(), STARTUP_TIMEOUT_NANOS);
         if (!up) {
             throw new Violation(Promise.SERVES_AGAIN, "Nodes that were started together are not up");
         }
@@ -379,13 +382,14 @@ final class Simulation {
     }
 
     private void awaitZones() {
-        BooleanSupplier areOn = () -> cluster.nodes().stream()
+        BooleanSupplier zonesEnabled = () -> cluster.nodes().stream()
                 .map(node -> node.process().topology())
                 .allMatch(topology -> topology != null
                         && !topology.layout().zones().isEmpty()
                         && !topology.layout().isMoving());
-        if (!cluster.time().runUntil(() -> areOn.getAsBoolean() && isWhole(), STARTS_WITHIN)) {
-            throw new Violation(Promise.SERVES_AGAIN, "Founders that name their zones do not use them: " + state());
+        if (!cluster.time().runUntil(() -> zonesEnabled.getAsBoolean() && hasRecovered(), STARTUP_TIMEOUT_NANOS)) {
+            throw new Violation(
+                    Promise.SERVES_AGAIN, "Founders that name their zones do not use them: " + describeNodes());
         }
         cluster.coverage().count("large cluster with zones");
     }
@@ -397,47 +401,48 @@ final class Simulation {
                 .count();
     }
 
-    private void work() {
-        FaultPlayer player = new FaultPlayer(cluster, conditional == null);
-        player.play(faults);
-        player.exchange(upgrade.exchanges());
+    private void runWorkload() {
+        FaultInjector injector = new FaultInjector(cluster, registerWorkload == null);
+        injector.scheduleFaults(faults);
+        injector.scheduleUpgrades(upgrade.exchanges());
         if (rollback != null) {
-            rollback.play(cluster, player, new Random(seed + 7));
+            rollback.start(cluster, injector, new Random(seed + 7));
         }
-        Runnable beforeMending = deaths == null ? () -> {} : deaths.play(cluster, player, new Random(seed + 7));
-        cluster.later().begin();
+        Runnable beforeHealing = deaths == null ? () -> {} : deaths.start(cluster, injector, new Random(seed + 7));
+        cluster.futureBuildWriter().start();
         if (lister != null) {
-            lister.begin();
-            directoryLister.begin();
+            lister.scheduleNextOperation();
+            directoryLister.scheduleNextOperation();
         }
-        if (conditional != null) {
-            conditional.begin(settings.lengthMillis());
+        if (registerWorkload != null) {
+            registerWorkload.start(settings.durationMillis());
         }
-        if (watching != null) {
-            watching.begin(settings.lengthMillis());
+        if (watchWorkload != null) {
+            watchWorkload.start(settings.durationMillis());
         }
-        int[] working = {settings.clients()};
+        int[] activeClients = {settings.clients()};
         for (int i = 0; i < settings.clients(); i++) {
             SimClient client = new SimClient(cluster, "client" + i, new Random(seed + 50 + i));
-            client.work(settings.operations() / settings.clients(), () -> working[0]--);
+            client.runOperations(settings.operations() / settings.clients(), () -> activeClients[0]--);
         }
-        if (!cluster.time().runUntil(() -> working[0] == 0 && areLoadsOver(), LONGEST_WORK)) {
-            throw unless(new Violation(Promise.REQUESTS_END, "Clients wait for ever"));
+        if (!cluster.time().runUntil(() -> activeClients[0] == 0 && areWorkloadsFinished(), WORKLOAD_TIMEOUT_NANOS)) {
+            throw afterCheckingHistory(new Violation(Promise.REQUESTS_END, "Clients wait for ever"));
         }
-        cluster.later().end();
+        cluster.futureBuildWriter().stop();
         if (lister != null) {
-            lister.end();
-            directoryLister.end();
+            lister.stop();
+            directoryLister.stop();
         }
-        if (watching != null) {
-            watching.end();
+        if (watchWorkload != null) {
+            watchWorkload.stopFaults();
         }
-        beforeMending.run();
-        player.mendAll();
+        beforeHealing.run();
+        injector.healAll();
     }
 
-    private boolean areLoadsOver() {
-        return (conditional == null || conditional.isOver()) && (watching == null || watching.isOver());
+    private boolean areWorkloadsFinished() {
+        return (registerWorkload == null || registerWorkload.isFinished())
+                && (watchWorkload == null || watchWorkload.isFinished());
     }
 
     private void heal() {
@@ -448,24 +453,25 @@ final class Simulation {
     private void heal(long backoffNanos) {
         long started = cluster.time().nowNanos();
         cluster.log(() -> "all faults are over");
-        boolean healed = cluster.time().runUntil(this::isWhole, FaultPlayer.RECOVERS_WITHIN);
+        boolean healed = cluster.time().runUntil(this::hasRecovered, FaultInjector.RECOVERY_TIMEOUT_NANOS);
         if (!healed && (discardOldFilesInDoubt() || confirmIfMoveLacksVoters())) {
-            healed = cluster.time().runUntil(this::isWhole, FaultPlayer.RECOVERS_WITHIN);
+            healed = cluster.time().runUntil(this::hasRecovered, FaultInjector.RECOVERY_TIMEOUT_NANOS);
         }
         if (!healed) {
-            throw unless(new Violation(
+            throw afterCheckingHistory(new Violation(
                     Promise.SERVES_AGAIN,
                     "The cluster is not whole " + (cluster.time().nowNanos() - started) / SECOND
-                            + " s after all faults ended: " + state()));
+                            + " s after all faults ended: " + describeNodes()));
         }
-        cluster.time().run(backoffNanos);
+        cluster.time().advance(backoffNanos);
         if (upgradeRefusedNodes()) {
             heal(backoffNanos);
             return;
         }
         // A departed node may still hold hints, and reads cannot see those writes until they are delivered.
-        if (!cluster.time().runUntil(this::isDelivered, FaultPlayer.RECOVERS_WITHIN)) {
-            throw unless(new Violation(Promise.SERVES_AGAIN, "Records wait for members that are up: " + state()));
+        if (!cluster.time().runUntil(this::areHintsDelivered, FaultInjector.RECOVERY_TIMEOUT_NANOS)) {
+            throw afterCheckingHistory(
+                    new Violation(Promise.SERVES_AGAIN, "Records wait for members that are up: " + describeNodes()));
         }
         awaitLevel();
     }
@@ -479,7 +485,7 @@ final class Simulation {
     /** A disk that is lost before all founders vote can leave a reserved key unreadable until the operator confirms the members. */
     private void confirmIfVotesAreLost() {
         if (cluster.lostVotes().mayNeedConfirmation()
-                && !runningMembers().stream().allMatch(SimNode::votes)) {
+                && !runningMembers().stream().allMatch(SimNode::canVote)) {
             cluster.coverage().count("confirmed");
             anyMember().process().request(new CoordinatorMessages.Confirm(), SimSettings.TIMEOUT_MILLIS);
         }
@@ -491,7 +497,7 @@ final class Simulation {
      */
     private boolean discardOldFilesInDoubt() {
         List<SimNode> waiting = cluster.nodes().stream()
-                .filter(node -> cluster.hasAskedToGo() && node.awaitsOperator())
+                .filter(node -> cluster.wasLeaveRequested() && node.awaitsOperator())
                 .toList();
         for (SimNode node : waiting) {
             node.kill();
@@ -544,35 +550,36 @@ final class Simulation {
     /** Requires that the cluster reaches the highest level if all members support it. */
     private void awaitLevel() {
         List<SimNode> members = members();
-        boolean allSpeakIt = members.stream().allMatch(node -> node.build() == SimBuild.TODAY);
+        boolean allSupportHighest = members.stream().allMatch(node -> node.build() == SimBuild.TODAY);
         boolean risen = cluster.time()
                 .runUntil(
                         () -> members.stream().allMatch(node -> node.process().level() == SimBuild.HIGHEST),
-                        allSpeakIt ? FaultPlayer.RECOVERS_WITHIN : 0);
-        if (allSpeakIt && !risen) {
-            throw unless(new Violation(Promise.SERVES_AGAIN, "The level does not rise: " + state()));
+                        allSupportHighest ? FaultInjector.RECOVERY_TIMEOUT_NANOS : 0);
+        if (allSupportHighest && !risen) {
+            throw afterCheckingHistory(
+                    new Violation(Promise.SERVES_AGAIN, "The level does not rise: " + describeNodes()));
         }
         cluster.coverage().count(risen ? "level rose" : "held back");
     }
 
     /** Whether no node has pending hints. */
-    private boolean isDelivered() {
+    private boolean areHintsDelivered() {
         return cluster.nodes().stream().filter(SimNode::isUp).allMatch(node -> cluster.nodes().stream()
                 .allMatch(other ->
                         node.process().coordinator().repair().hintedHandoff().waiting(other.id()) == 0));
     }
 
     /** Returns the given liveness violation, unless the history has an earlier one. That is the likelier root cause, and is thrown. */
-    private Violation unless(Violation violation) {
+    private Violation afterCheckingHistory(Violation violation) {
         cluster.history().verify();
         return violation;
     }
 
     /** Whether all nodes are up, hold their ranges and agree on the topology, apart from unused spares and locked-out builds. */
-    private boolean isWhole() {
+    private boolean hasRecovered() {
         Topology first = null;
         for (SimNode node : cluster.nodes()) {
-            if ((node.process() == null && node.backup().isEmpty()) || isRefused(node)) {
+            if ((node.process() == null && node.copyFiles().isEmpty()) || isRefused(node)) {
                 continue;
             }
             if (!node.isUp() || node.process().isReceiving()) {
@@ -587,7 +594,7 @@ final class Simulation {
         return true;
     }
 
-    private String state() {
+    private String describeNodes() {
         StringBuilder state = new StringBuilder();
         for (SimNode node : cluster.nodes()) {
             SimProcess process = node.process();
@@ -616,81 +623,87 @@ final class Simulation {
     }
 
     /** Waits for anti-entropy to finish, which must make the replicas converge without any reads. */
-    private void awaitComparisons() {
-        if (!cluster.time().runUntil(this::isCompared, FaultPlayer.RECOVERS_WITHIN)) {
-            throw unless(new Violation(Promise.SERVES_AGAIN, "Nodes do not end comparing their records: " + state()));
+    private void awaitAntiEntropy() {
+        if (!cluster.time().runUntil(this::isAntiEntropyIdle, FaultInjector.RECOVERY_TIMEOUT_NANOS)) {
+            throw afterCheckingHistory(new Violation(
+                    Promise.SERVES_AGAIN, "Nodes do not end comparing their records: " + describeNodes()));
         }
     }
 
-    private boolean isCompared() {
+    private boolean isAntiEntropyIdle() {
         return cluster.nodes().stream().filter(SimNode::isUp).allMatch(node -> cluster.nodes().stream()
                 .noneMatch(other ->
                         node.process().coordinator().repair().antiEntropy().isDue(other.id())));
     }
 
     /** Reads every key from all its replicas, so that read repair makes them converge. */
-    private void readEverything() {
-        endStalls();
+    private void readAllKeys() {
+        disableStalls();
         SimClient reader = new SimClient(cluster, "reader", random);
         for (String key : cluster.history().keys()) {
-            must("a read of all replicas of " + key, ended -> reader.read(anyMember(), key, QuorumLevel.ALL, ended));
+            requireSuccess(
+                    "a read of all replicas of " + key,
+                    onResult -> reader.read(anyMember(), key, QuorumLevel.ALL, onResult));
         }
     }
 
-    private void writeEverywhere() {
-        endStalls();
+    private void writeThroughEveryNode() {
+        disableStalls();
         SimClient writer = new SimClient(cluster, "writer", random);
         for (SimNode node : cluster.nodes()) {
             if (node.isUp()) {
-                must("a read through " + node.id(), ended -> writer.read(node, LAST_KEY, null, ended));
-                must(
+                requireSuccess("a read through " + node.id(), onResult -> writer.read(node, LAST_KEY, null, onResult));
+                requireSuccess(
                         "a write through " + node.id(),
-                        ended -> writer.writeOver(node, LAST_KEY, "last-" + node.id(), ended));
+                        onResult -> writer.replaceOnAllReplicas(node, LAST_KEY, "last-" + node.id(), onResult));
             }
         }
-        must("a read of the last key", ended -> writer.read(anyMember(), LAST_KEY, QuorumLevel.ALL, ended));
+        requireSuccess(
+                "a read of the last key", onResult -> writer.read(anyMember(), LAST_KEY, QuorumLevel.ALL, onResult));
     }
 
     /** The final requests need every replica, so a stalled store would amount to an unhealed fault. */
-    private void endStalls() {
-        cluster.nodes().forEach(SimNode::endStalls);
+    private void disableStalls() {
+        cluster.nodes().forEach(SimNode::disableStalls);
     }
 
-    private void must(String what, Consumer<Consumer<SimClient.Result>> call) {
+    private void requireSuccess(String description, Consumer<Consumer<SimClient.Result>> call) {
         SimClient.Result[] result = new SimClient.Result[1];
-        call.accept(ended -> result[0] = ended);
+        call.accept(outcome -> result[0] = outcome);
         cluster.time().runUntil(() -> result[0] != null, 60 * SECOND);
-        if (result[0] != SimClient.Result.DONE) {
-            throw unless(new Violation(Promise.SERVES_AGAIN, "After healing, " + what + " failed: " + state()));
+        if (result[0] != SimClient.Result.SUCCEEDED) {
+            throw afterCheckingHistory(new Violation(
+                    Promise.SERVES_AGAIN, "After healing, " + description + " failed: " + describeNodes()));
         }
     }
 
     /** Requires that the members purge all tombstones and expired records once writes have stopped. Departed nodes keep theirs. */
     private void awaitPurge() {
         // Poll once a second, because scanning all records costs more than simulating that second.
-        for (int seconds = 0; settings.keepSeconds() > 0 && !left().isEmpty(); seconds++) {
+        for (int seconds = 0; settings.keepSeconds() > 0 && !unpurgedRecords().isEmpty(); seconds++) {
             if (seconds == 3 * settings.keepSeconds()) {
-                throw unless(
-                        new Violation(Promise.SERVES_AGAIN, "Tombstones or ended records stay: " + left() + state()));
+                throw afterCheckingHistory(new Violation(
+                        Promise.SERVES_AGAIN,
+                        "Tombstones or ended records stay: " + unpurgedRecords() + describeNodes()));
             }
-            cluster.time().run(SECOND);
+            cluster.time().advance(SECOND);
         }
     }
 
     /** Returns the members' records that contain only tombstones or values with a TTL. */
-    private List<Record> left() {
+    private List<Record> unpurgedRecords() {
         return cluster.history().keys().stream()
-                .flatMap(key -> members().stream().map(node -> node.held(key)))
-                .filter(record -> record != null && !lasts(record))
+                .flatMap(key -> members().stream().map(node -> node.storedRecord(key)))
+                .filter(record -> record != null && !hasPermanentValue(record))
                 .toList();
     }
 
-    private static boolean lasts(Record record) {
+    private static boolean hasPermanentValue(Record record) {
         return record.versioned().values().stream().anyMatch(value -> value.expiresMillis() == Expiry.NEVER_MILLIS);
     }
 
     /** Encodes a record for comparison. Replicas sweep independently, so one may still hold an expired value that another has dropped. */
-    private byte[] sweptLine(Record record) {
+    private byte[] encodeWithoutExpired(Record record) {
         long nowMillis = new SimClock(cluster.time()).wallMillis();
         return Record.of(record.key(), record.versioned().withoutValues(value -> value.isOver(nowMillis)))
                 .line();
@@ -716,26 +729,26 @@ final class Simulation {
         List<SimNode> members = members();
         Topology topology = members.get(0).process().topology();
         return cluster.history().keys().stream().anyMatch(key -> {
-            Versioned held = cluster.replicas(topology, key).get(0).state(key);
-            return members.stream().anyMatch(member -> !held.covers(member.state(key), settings.policy()));
+            Versioned held = cluster.replicas(topology, key).get(0).storedState(key);
+            return members.stream().anyMatch(member -> !held.covers(member.storedState(key), settings.policy()));
         });
     }
 
     /** Checks that all replicas of each key hold identical bytes, and records that final state in the history. */
-    private void compareReplicas() {
+    private void checkConvergence() {
         Topology topology = anyMember().process().topology();
-        cluster.requireLetGo(topology);
+        cluster.requireRemovedNodesAbsent(topology);
         Ring ring = Layout.of(topology, settings.spec(), settings.vnodes()).ring();
         for (String key : cluster.history().keys()) {
             List<String> replicas = ring.replicas(key).nodes();
-            Record first = cluster.node(replicas.get(0)).held(key);
+            Record first = cluster.node(replicas.get(0)).storedRecord(key);
             for (String replica : replicas) {
-                Record other = cluster.node(replica).held(key);
+                Record other = cluster.node(replica).storedRecord(key);
                 boolean same = first == null
                         ? other == null
-                        : other != null && Arrays.equals(sweptLine(first), sweptLine(other));
+                        : other != null && Arrays.equals(encodeWithoutExpired(first), encodeWithoutExpired(other));
                 if (!same && !isBeingRemoved(first, other)) {
-                    cluster.broken(new Violation(
+                    cluster.reportViolation(new Violation(
                             Promise.REPLICAS_AGREE,
                             "Key " + key + " is " + first + " on " + replicas.get(0) + " and " + other + " on "
                                     + replica));

@@ -22,7 +22,7 @@ class SimulationTest {
     private static final SeedTest SEEDS = new SeedTest("sim", SimulationTest.class, 26, Simulation::run);
 
     /** Shorter runs can miss a rare path by chance, so their coverage is not checked. */
-    private static final long ENOUGH_SEEDS = 300;
+    private static final long MIN_SEEDS_FOR_COVERAGE = 300;
 
     /** Coverage points that are reachable only under a {@link Tuning}. */
     private static final String[] TUNED_PATHS = {
@@ -89,18 +89,18 @@ class SimulationTest {
 
     @Test
     @Tag("seeds")
-    void simulated_clusters_keep_every_promise() {
-        SEEDS.run(SimulationTest::requireEnough, SimulationTest::shrink);
+    void every_invariant_holds_under_random_faults() {
+        SEEDS.run(SimulationTest::requireCoverage, SimulationTest::shrink);
     }
 
-    private static void requireEnough(SeedRun run) {
-        if (run.seeds() >= ENOUGH_SEEDS) {
-            run.coverage().requireAll(mustHappen());
+    private static void requireCoverage(SeedRun run) {
+        if (run.passedSeeds() >= MIN_SEEDS_FOR_COVERAGE) {
+            run.coverage().requireAll(requiredCoverage());
             run.coverage().requireAll(TUNED_PATHS);
         }
     }
 
-    private static String[] mustHappen() {
+    private static String[] requiredCoverage() {
         // Only ClockSimulationTest draws clocks that are hours off.
         Stream<String> faults = Arrays.stream(Fault.Kind.values())
                 .filter(kind -> kind != Fault.Kind.CLOCK_HOURS_OFF)
@@ -122,7 +122,7 @@ class SimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {113, 114, 290, 576, 629, 695})
     @Tag("long")
-    void replicas_are_alike_although_a_node_that_left_while_cut_off_took_writes_alone(long seed) {
+    void replicas_converge_after_a_node_accepted_writes_while_partitioned_and_removed(long seed) {
         SimSettings settings = Simulation.settings(seed);
         int thirdOfTheWork = settings.operations() / settings.clients() * (settings.thinkMillis() / 2 + 5) / 3;
         List<Fault> faults = new ArrayList<>();
@@ -143,7 +143,7 @@ class SimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {7016141, 7019454})
     @Tag("long")
-    void old_files_excuse_reads_while_a_member_that_was_away_can_vouch_for_them(long seed) {
+    void stale_reads_are_tolerated_while_an_outdated_member_can_vouch_for_a_restored_disk(long seed) {
         assertThat(Simulation.runWithoutUpgrade(seed, Simulation.faults(seed))
                         .coverage()
                         .times("read while a loss may go unseen"))
@@ -154,7 +154,7 @@ class SimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {17, 22, 47, 58})
     @Tag("long")
-    void disks_of_w_nodes_lost_at_once_excuse_reads_until_somebody_who_remembers_is_heard(long seed) {
+    void stale_reads_are_tolerated_until_the_loss_of_w_disks_is_detected(long seed) {
         SimSettings settings = Simulation.settings(seed);
         int at = settings.operations() / settings.clients() * (settings.thinkMillis() / 2 + 5) / 3;
         Simulation.Report report = Simulation.runWithoutUpgrade(
@@ -170,12 +170,12 @@ class SimulationTest {
 
     /** The default seeds do not use the disk engine, so this one covers it. */
     @Test
-    void a_cluster_of_both_engines_keeps_every_promise() {
+    void every_invariant_holds_with_mixed_storage_engines() {
         Simulation.run(1, Tuning.draw(1), null).coverage().requireAll("read stalled", "store stalled");
     }
 
     @Test
-    void a_cluster_with_a_quota_keeps_every_promise() {
+    void every_invariant_holds_with_a_quota() {
         Simulation.run(24, Tuning.draw(24), null)
                 .coverage()
                 .requireAll("client heard quota_exceeded", "quota recounted");
@@ -184,7 +184,7 @@ class SimulationTest {
     @Test
     @Tag("long")
     void a_confirmation_ends_a_move_during_which_two_of_three_members_lost_their_data() {
-        SeedTest.requireInSomeTuning(Simulation::run, 73_429_823_949L, "confirmed to end a move");
+        SeedTest.requireCoverageInSomeTuning(Simulation::run, 73_429_823_949L, "confirmed to end a move");
     }
 
     /** In this seed, two stalls in a row would outlast the peer timeout of a read of all replicas. */
@@ -196,7 +196,7 @@ class SimulationTest {
     }
 
     static LongStream repeatedSeeds() {
-        return LongStream.of(27, 2, 3, 5, 8, 13, 21, 34).limit(Coverage.deeper(1, 8));
+        return LongStream.of(27, 2, 3, 5, 8, 13, 21, 34).limit(Coverage.byDepth(1, 8));
     }
 
     @ParameterizedTest

@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Test;
  *
  * <p>About one cluster in twelve has 6 to 12 nodes, often in three zones. Up to a third of them, or a whole zone, die
  * and stay dead while the clients work. Every run with enough members ends by killing any number of those that are not
- * replicas of one key ({@code LastingOutage}). That key's watchers must receive each write within a second, without
+ * replicas of one key ({@code WatchOutageCheck}). That key's watchers must receive each write within a second, without
  * {@code stale}.
  */
 class WatchSimulationTest {
     @Test
     @Tag("seeds")
-    void events_never_go_back_synced_is_true_and_mirrors_become_equal() {
+    void events_are_monotonic_synced_is_accurate_and_mirrors_converge() {
         new SeedTest("watch", WatchSimulationTest.class, 6, Simulation::runWatching)
                 .run(
                         "follower heard put",
@@ -37,12 +37,12 @@ class WatchSimulationTest {
 
     @Test
     @Tag("long")
-    void key_is_followed_in_a_large_cluster_with_zones_although_most_nodes_are_dead() {
+    void key_watch_works_in_a_large_zoned_cluster_with_most_nodes_down() {
         long seed = LongStream.iterate(1, next -> next + 1)
                 .filter(next -> WatchPlan.draw(next).hasZones())
                 .findFirst()
                 .orElseThrow();
-        SeedTest.requireInSomeTuning(Simulation::runWatching, seed, "key followed by a minority");
+        SeedTest.requireCoverageInSomeTuning(Simulation::runWatching, seed, "key followed by a minority");
     }
 
     @Test
@@ -55,7 +55,7 @@ class WatchSimulationTest {
     @Test
     @Tag("long")
     void a_confirmation_frees_a_lock_that_lost_a_replica_before_all_founders_voted() {
-        SeedTest.requireInSomeTuning(
+        SeedTest.requireCoverageInSomeTuning(
                 (seed, tuning, log) -> Simulation.runWatching(seed, WatchPlan.drawSmall(seed), tuning, log),
                 199_412_619_887L,
                 "confirmed");

@@ -116,8 +116,9 @@ public final class Journal {
             takenBack.add(record);
             log.remove(record);
         } else {
-            assertThat(outcome.cause()).isInstanceOfSatisfying(KvorumException.class, unknown -> assertThat(unknown.code())
-                    .isEqualTo(FailureCode.OUTCOME_UNKNOWN));
+            assertThat(outcome.cause())
+                    .isInstanceOfSatisfying(KvorumException.class, unknown -> assertThat(unknown.code())
+                            .isEqualTo(FailureCode.OUTCOME_UNKNOWN));
         }
     }
 
@@ -186,7 +187,7 @@ public final class Journal {
         boolean hasMore = true;
         while (hasMore) {
             hasMore = walk.next(0, record -> {
-                held.put(record.key(), StorageRig.held(engine, record.key()));
+                held.put(record.key(), StorageRig.storedRecord(engine, record.key()));
                 return true;
             });
         }
@@ -220,7 +221,7 @@ public final class Journal {
     /** Every acknowledged write is there, none that was taken back, and nothing that nobody wrote. */
     public void checkAgainst(StorageEngine engine) {
         for (Record record : acknowledged) {
-            Record held = StorageRig.held(engine, record.key());
+            Record held = StorageRig.storedRecord(engine, record.key());
             assertThat(held).as("acknowledged %s", record).isNotNull();
             assertThat(held.versioned().merge(record.versioned(), ConflictPolicy.LWW))
                     .as("the state of %s after the acknowledged %s", record.key(), record)
@@ -231,14 +232,14 @@ public final class Journal {
 
     public void checkNothingInvented(StorageEngine engine) {
         states.forEach((key, written) -> {
-            Record held = StorageRig.held(engine, key);
+            Record held = StorageRig.storedRecord(engine, key);
             assertThat(held == null || written.contains(held))
                     .as("%s is a state that was written", held)
                     .isTrue();
         });
         assertThat(engine.store().size()).isLessThanOrEqualTo(states.size());
         for (Record record : takenBack) {
-            Record held = StorageRig.held(engine, record.key());
+            Record held = StorageRig.storedRecord(engine, record.key());
             Sibling gone = record.versioned().siblings().get(0);
             assertThat(held == null || !held.versioned().siblings().contains(gone))
                     .as("%s, which was answered with disk full, came back", record)
@@ -248,7 +249,7 @@ public final class Journal {
 
     boolean holdsAll(StorageEngine engine) {
         return acknowledged.stream().allMatch(record -> {
-            Record held = StorageRig.held(engine, record.key());
+            Record held = StorageRig.storedRecord(engine, record.key());
             return held != null
                     && held.versioned()
                             .merge(record.versioned(), ConflictPolicy.LWW)

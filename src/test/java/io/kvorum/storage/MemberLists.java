@@ -37,7 +37,7 @@ public final class MemberLists {
                 promised = number;
             }
         });
-        rig.settle();
+        rig.runUntilIdle();
     }
 
     /**

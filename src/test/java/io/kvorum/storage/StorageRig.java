@@ -36,7 +36,7 @@ import java.util.function.Predicate;
  */
 public final class StorageRig implements StorageListener {
     /** The log's preallocated space: enough for a few small batches, and more than one disk block. */
-    private static final int SPACE_BYTES = 600;
+    private static final int PREALLOCATED_BYTES = 600;
 
     private static final MemorySettings UNLIMITED = new MemorySettings(Long.MAX_VALUE, 0, 0);
 
@@ -67,7 +67,7 @@ public final class StorageRig implements StorageListener {
     public int scrubs;
     public int scrubErrors;
     /** An error to inject after each group commit, or null to inject none. */
-    public Error commitFailure;
+    public Error injectedCommitError;
 
     private StorageRig(FaultyDisk disk, StorageSettings settings, Journal journal) {
         this.disk = disk;
@@ -90,7 +90,7 @@ public final class StorageRig implements StorageListener {
 
     public static StorageSettings with(
             ConflictPolicy policy, FsyncPolicy fsync, long segmentBytes, long reserve, boolean salvage) {
-        return settings(policy, fsync, segmentBytes, SPACE_BYTES, reserve, UNLIMITED, salvage);
+        return settings(policy, fsync, segmentBytes, PREALLOCATED_BYTES, reserve, UNLIMITED, salvage);
     }
 
     private static StorageSettings settings(
@@ -121,21 +121,21 @@ public final class StorageRig implements StorageListener {
     }
 
     /** Returns settings that preallocate space for many batches, so that most commits are overwrites. */
-    public static StorageSettings roomy() {
+    public static StorageSettings withLargePreallocation() {
         return settings(ConflictPolicy.LWW, FsyncPolicy.ALWAYS, 2_500, 1_500, 0, UNLIMITED, false);
     }
 
     /** Returns settings with memory limits, in bytes, for the records and for the queue of pending writes. */
-    public static StorageSettings small(long records, long queue) {
+    public static StorageSettings withMemoryLimits(long records, long queue) {
         return with(new MemorySettings(records, queue, 0));
     }
 
     public static StorageSettings with(MemorySettings memory) {
-        return settings(ConflictPolicy.LWW, FsyncPolicy.ALWAYS, 1 << 20, SPACE_BYTES, 0, memory, false);
+        return settings(ConflictPolicy.LWW, FsyncPolicy.ALWAYS, 1 << 20, PREALLOCATED_BYTES, 0, memory, false);
     }
 
     /** Returns the disk's files without the log's preallocated space. */
-    public static Map<String, byte[]> withoutSpace(FaultyDisk disk) {
+    public static Map<String, byte[]> withoutPreallocation(FaultyDisk disk) {
         Map<String, byte[]> files = new TreeMap<>(disk.files());
         files.replaceAll((name, content) -> StorageParsers.withoutSpace(content));
         return files;
@@ -150,21 +150,27 @@ public final class StorageRig implements StorageListener {
     public static StorageRig start(
             FaultyDisk disk, StorageSettings settings, Journal journal, Predicate<byte[]> damaged) {
         StorageRig rig = new StorageRig(disk, settings, journal);
-        long life = journal.nextLife();
-        rig.tables = new SimTables(disk, new Random(life)).withDamaged(damaged);
+        long incarnation = journal.nextLife();
+        rig.tables = new SimTables(disk, new Random(incarnation)).withDamaged(damaged);
         if (disk.isOverwritable()) {
-            disk.overwriteOn(rig.background);
+            disk.enableOverwrites(rig.background);
         }
         rig.ports = new StoragePorts(
-                disk, rig.background, rig.clock, rig.scheduler, new SeededEntropy(life), rig.tables, rig.background);
+                disk,
+                rig.background,
+                rig.clock,
+                rig.scheduler,
+                new SeededEntropy(incarnation),
+                rig.tables,
+                rig.background);
         StorageEngine.open(
                 rig.ports, settings, rig, opened -> rig.engine = opened, failure -> rig.openFailure = failure);
-        rig.settle();
+        rig.runUntilIdle();
         return rig;
     }
 
     public static StorageRig start(FaultyDisk disk) {
-        return start(disk, settings(), new Journal()).opened();
+        return start(disk, settings(), new Journal()).assertOpened();
     }
 
     /** Starts an engine on the given disk, with the same settings and journal. */
@@ -176,7 +182,7 @@ public final class StorageRig implements StorageListener {
     public StorageRig restartWith(Map<String, byte[]> files, String name, byte[] content) {
         Map<String, byte[]> changed = new TreeMap<>(files);
         changed.put(name, content);
-        return restart(FaultyDisk.holding(changed));
+        return restart(FaultyDisk.withFiles(changed));
     }
 
     /** Whether the engine opened successfully. */
@@ -193,21 +199,21 @@ public final class StorageRig implements StorageListener {
     }
 
     /** Asserts that the engine has opened. */
-    public StorageRig opened() {
+    public StorageRig assertOpened() {
         assertThat(openFailure).as("what kept the store from opening").isNull();
         assertThat(engine).isNotNull();
         return this;
     }
 
     /** Asserts that the engine refused to open, and returns the reason. */
-    public StorageException refused() {
+    public StorageException assertOpenRefused() {
         assertThat(engine).as("a store that should not have opened").isNull();
         assertThat(openFailure).isInstanceOf(StorageException.class);
         return (StorageException) openFailure;
     }
 
     /** Runs background work and due timers until none is left. The clock does not advance. */
-    public void settle() {
+    public void runUntilIdle() {
         boolean busy = true;
         while (busy) {
             busy = background.runOne() || scheduler.runOne();
@@ -234,18 +240,18 @@ public final class StorageRig implements StorageListener {
     }
 
     /** Returns the engine's record of the key, or null if it has none. */
-    public Record held(String key) {
-        return held(engine, key);
+    public Record storedRecord(String key) {
+        return storedRecord(engine, key);
     }
 
-    public static Record held(StorageEngine engine, String key) {
+    public static Record storedRecord(StorageEngine engine, String key) {
         StoredRecord found = engine.find(key);
         return found == null ? null : found.record();
     }
 
     /** Starts a write with the context of the current record, so that it supersedes all siblings. */
-    public Appended appendSeen(String key, String value) {
-        Record held = held(key);
+    public Appended appendWithCurrentContext(String key, String value) {
+        Record held = storedRecord(key);
         return append(key, value, held == null ? null : ContextToken.of(held.versioned()));
     }
 
@@ -264,30 +270,30 @@ public final class StorageRig implements StorageListener {
         try {
             Appended appended = append(key, value);
             Future<Void> durable = whenDurable(engine, appended.sequence());
-            settle();
+            runUntilIdle();
             return durable;
         } catch (KvorumException e) {
-            settle();
+            runUntilIdle();
             return Future.failedFuture(e);
         }
     }
 
     /** Returns the key's first value as text, or null if it has none. */
     public String value(String key) {
-        Record record = held(key);
+        Record record = storedRecord(key);
         return record == null || record.versioned().values().isEmpty()
                 ? null
                 : record.versioned().values().get(0).value().asText();
     }
 
     /** Raises the directory to the next level, and runs all due work. */
-    public Future<Void> raise() {
+    public Future<Void> raiseLevel() {
         Promise<Void> raised = Promise.promise();
         int to = Math.min(
                 engine.metadata().level() + 1, settings.build().highest().number());
         engine.metadata().raise(to, failure -> raised.handle(outcomeOf(failure)));
         raised.future().onSuccess(unused -> journal.raised(to));
-        settle();
+        runUntilIdle();
         return raised.future();
     }
 
@@ -295,7 +301,7 @@ public final class StorageRig implements StorageListener {
     public Future<SnapshotResult> snapshot() {
         Promise<SnapshotResult> snapshot = Promise.promise();
         engine.snapshots().take(snapshot::complete, snapshot::fail);
-        settle();
+        runUntilIdle();
         return snapshot.future();
     }
 
@@ -303,10 +309,10 @@ public final class StorageRig implements StorageListener {
     public Future<Void> close() {
         Promise<Void> closed = Promise.promise();
         engine.close(failure -> closed.handle(outcomeOf(failure)));
-        settle();
+        runUntilIdle();
         // An earlier snapshot may be pausing between two steps.
         clock.advanceMillis(1_000);
-        settle();
+        runUntilIdle();
         return closed.future();
     }
 
@@ -333,8 +339,8 @@ public final class StorageRig implements StorageListener {
     @Override
     public void batchCommitted(int records, long bytes, long fsyncNanos) {
         batches.add(records);
-        if (commitFailure != null) {
-            throw commitFailure;
+        if (injectedCommitError != null) {
+            throw injectedCommitError;
         }
     }
 

@@ -10,34 +10,34 @@ import java.util.function.BooleanSupplier;
  */
 public final class Choices implements BooleanSupplier {
     /** The choices of the current run. A choice that is made for the first time is false. */
-    private final List<Boolean> answers = new ArrayList<>();
+    private final List<Boolean> sequence = new ArrayList<>();
 
     /** The index of the next choice. */
-    private int asked;
+    private int position;
 
     @Override
     public boolean getAsBoolean() {
-        if (asked == answers.size()) {
-            answers.add(false);
+        if (position == sequence.size()) {
+            sequence.add(false);
         }
-        return answers.get(asked++);
+        return sequence.get(position++);
     }
 
     /** Rewinds, so that the next run replays the same choices. */
-    public Choices again() {
-        asked = 0;
+    public Choices rewind() {
+        position = 0;
         return this;
     }
 
     /** Backtracks to the next sequence by flipping the last false choice. Returns false once all sequences have been tried. */
     public boolean next() {
-        asked = 0;
-        int last = answers.lastIndexOf(false);
+        position = 0;
+        int last = sequence.lastIndexOf(false);
         if (last < 0) {
             return false;
         }
-        answers.subList(last, answers.size()).clear();
-        answers.add(true);
+        sequence.subList(last, sequence.size()).clear();
+        sequence.add(true);
         return true;
     }
 }

@@ -18,7 +18,7 @@ import java.util.jar.JarFile;
  * processes share the archive, and it is reused until the jar or the JDK changes.
  */
 public final class ClassArchive {
-    private static final long MINUTES = 3;
+    private static final long TRAINING_TIMEOUT_MINUTES = 3;
 
     private ClassArchive() {}
 
@@ -44,7 +44,7 @@ public final class ClassArchive {
                     Path.of(directory + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
                 lockFile.lock();
                 if (!Files.exists(archive)) {
-                    Files.move(make(jar, directory), archive);
+                    Files.move(build(jar, directory), archive);
                 }
             }
             return "-XX:SharedArchiveFile=" + archive;
@@ -56,13 +56,13 @@ public final class ClassArchive {
         }
     }
 
-    private static Path make(Path jar, Path directory) throws IOException, InterruptedException {
+    private static Path build(Path jar, Path directory) throws IOException, InterruptedException {
         Path archive = directory.resolve("unfinished.jsa");
         Path log = directory.resolve("node.log");
-        Directories.remove(directory);
+        Directories.deleteRecursively(directory);
         Files.createDirectories(directory);
         List<String> command = new ArrayList<>(Java.shortLived("-Xmx512m", "-XX:ArchiveClassesAtExit=" + archive));
-        command.addAll(training(jar, Files.createDirectory(directory.resolve("data"))));
+        command.addAll(trainingArguments(jar, Files.createDirectory(directory.resolve("data"))));
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
         if (command.contains(NodeTraining.class.getName())) {
@@ -70,7 +70,7 @@ public final class ClassArchive {
             builder.environment().put("KVORUM_HTTP_PORT", "ignored");
         }
         Process node = builder.start();
-        if (!node.waitFor(MINUTES, TimeUnit.MINUTES) || node.exitValue() != 0) {
+        if (!node.waitFor(TRAINING_TIMEOUT_MINUTES, TimeUnit.MINUTES) || node.exitValue() != 0) {
             node.destroyForcibly();
             throw new AssertionError("Could not build the class archive, see " + log);
         }
@@ -83,7 +83,7 @@ public final class ClassArchive {
      * Prefers the jar's own training run, which also covers calls between nodes. Falls back to a plain server start for older jars,
      * which have none, and for JDKs with an AOT cache, where it takes too long.
      */
-    private static List<String> training(Path jar, Path data) throws IOException {
+    private static List<String> trainingArguments(Path jar, Path data) throws IOException {
         String main = NodeTraining.class.getName();
         try (JarFile classes = new JarFile(jar.toFile())) {
             if (classes.getEntry(main.replace('.', '/') + ".class") != null && !ClassArchiver.hasAotCache()) {

@@ -14,12 +14,12 @@ import java.util.stream.Collectors;
 public final class Coverage {
     private final SortedMap<String, Long> counts = new TreeMap<>();
 
-    public void count(String what) {
-        add(what, 1);
+    public void count(String event) {
+        add(event, 1);
     }
 
-    public synchronized void add(String what, long times) {
-        counts.merge(what, times, Long::sum);
+    public synchronized void add(String event, long times) {
+        counts.merge(event, times, Long::sum);
     }
 
     /** Adds the counts of another run. */
@@ -32,8 +32,8 @@ public final class Coverage {
     }
 
     /** Returns how often the event occurred. */
-    public synchronized long times(String what) {
-        return counts.getOrDefault(what, 0L);
+    public synchronized long times(String event) {
+        return counts.getOrDefault(event, 0L);
     }
 
     /** Asserts that each of the events was recorded. */
@@ -60,7 +60,7 @@ public final class Coverage {
     }
 
     /** Picks a test budget: the first value at depth 1, and the second at any greater depth. */
-    public static int deeper(int first, int other) {
-        return depth() > 1 ? other : first;
+    public static int byDepth(int shallow, int deep) {
+        return depth() > 1 ? deep : shallow;
     }
 }

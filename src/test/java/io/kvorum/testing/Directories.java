@@ -12,7 +12,7 @@ public final class Directories {
     private Directories() {}
 
     /** Deletes the directory recursively, if it exists. */
-    public static void remove(Path directory) {
+    public static void deleteRecursively(Path directory) {
         if (!Files.exists(directory)) {
             return;
         }

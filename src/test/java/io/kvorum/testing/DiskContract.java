@@ -59,7 +59,7 @@ public abstract class DiskContract {
     }
 
     @Test
-    void a_write_behind_the_end_leaves_zeros() throws IOException {
+    void writing_past_the_end_fills_the_gap_with_zeros() throws IOException {
         Disk disk = disk();
         write(disk, "a", 2, "x");
         assertThat(content(disk, "a")).isEqualTo("\0\0x");
@@ -108,22 +108,22 @@ public abstract class DiskContract {
 
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows cannot replace an open file")
-    void a_file_that_is_replaced_while_it_is_open_has_nothing_to_do_with_the_one_in_its_place() throws IOException {
+    void an_open_file_is_independent_of_the_file_that_replaces_it() throws IOException {
         Disk disk = disk();
         write(disk, "a", 0, "new");
         write(disk, "b", 0, "before");
-        try (DiskFile before = disk.open("b")) {
+        try (DiskFile replaced = disk.open("b")) {
             disk.rename("a", "b");
-            assertThat(before.size()).isEqualTo(6);
-            before.truncate(1);
-            assertThat(before.size()).isEqualTo(1);
+            assertThat(replaced.size()).isEqualTo(6);
+            replaced.truncate(1);
+            assertThat(replaced.size()).isEqualTo(1);
         }
         assertThat(disk.list()).containsExactly("b");
         assertThat(content(disk, "b")).isEqualTo("new");
     }
 
     @Test
-    void deleting_what_is_not_there_is_no_error() throws IOException {
+    void deleting_a_missing_file_succeeds() throws IOException {
         Disk disk = disk();
         write(disk, "a", 0, "x");
         disk.delete("a");
@@ -132,7 +132,7 @@ public abstract class DiskContract {
     }
 
     @Test
-    void reading_or_renaming_what_is_not_there_is_an_error() throws IOException {
+    void reading_or_renaming_a_missing_file_fails() throws IOException {
         Disk disk = disk();
         assertThatThrownBy(() -> disk.read("a").close()).isInstanceOf(IOException.class);
         assertThatThrownBy(() -> disk.size("a")).isInstanceOf(IOException.class);
@@ -140,7 +140,7 @@ public abstract class DiskContract {
     }
 
     @Test
-    void there_is_room_on_it() throws IOException {
+    void a_new_disk_has_free_space() throws IOException {
         assertThat(disk().usableBytes()).isPositive();
     }
 }

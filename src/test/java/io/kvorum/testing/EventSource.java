@@ -10,11 +10,11 @@ import java.util.Map;
 /** A blocking client for server-sent events. As in a browser, a carriage return also ends a line. */
 public final class EventSource implements AutoCloseable {
     private final RawHttp http;
-    private final RawHttp.Answer head;
+    private final RawHttp.Response head;
     private byte[] chunk = new byte[0];
 
     /** The index of the next unread byte in {@link #chunk}. */
-    private int at;
+    private int position;
 
     /** A server-sent event. The id is null if the event has none. */
     public record Event(String name, String id, JsonObject data) {}
@@ -26,14 +26,14 @@ public final class EventSource implements AutoCloseable {
     }
 
     /** Returns the status and headers of the response. */
-    public RawHttp.Answer head() {
+    public RawHttp.Response head() {
         return head;
     }
 
     /** Blocks until the next event arrives. Returns null at the end of the stream, and throws if the stream is truncated. */
     public Event next() {
         Map<String, String> fields = new HashMap<>();
-        for (String line = line(); line != null; line = line()) {
+        for (String line = readLine(); line != null; line = readLine()) {
             if (!line.isEmpty()) {
                 String[] field = line.split(": ", 2);
                 fields.put(field[0], field[1]);
@@ -53,17 +53,17 @@ public final class EventSource implements AutoCloseable {
         return event;
     }
 
-    private String line() {
+    private String readLine() {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         while (true) {
-            if (at == chunk.length) {
+            if (position == chunk.length) {
                 chunk = http.readChunk();
-                at = 0;
+                position = 0;
                 if (chunk.length == 0) {
                     return null;
                 }
             }
-            byte b = chunk[at++];
+            byte b = chunk[position++];
             if (b == '\n' || b == '\r') {
                 return line.toString(UTF_8);
             }

@@ -30,16 +30,16 @@ public final class FakeFollowers {
 
     private static final class Follower {
         /** Batches that were emitted while no pull was pending. */
-        private final Queue<WatchEvents> ready = new ArrayDeque<>();
+        private final Queue<WatchEvents> buffered = new ArrayDeque<>();
 
         /** The pull that waits for the next batch, or null if there is none. */
-        private Promise<WatchEvents> waiting;
+        private Promise<WatchEvents> pendingPull;
 
-        void tell(WatchEvents events) {
-            Promise<WatchEvents> pull = waiting;
-            waiting = null;
+        void emit(WatchEvents events) {
+            Promise<WatchEvents> pull = pendingPull;
+            pendingPull = null;
             if (pull == null) {
-                ready.add(events);
+                buffered.add(events);
             } else {
                 pull.complete(events);
             }
@@ -51,45 +51,45 @@ public final class FakeFollowers {
     }
 
     /** Handles the bus messages {@link Follow}, {@link NextEvents}, {@link MarkNow} and {@link Unfollow}. */
-    public synchronized Future<?> answer(Object question) {
-        if (question instanceof Follow follow) {
+    public synchronized Future<?> handle(Object message) {
+        if (message instanceof Follow follow) {
             requests.add(follow.request());
             open.put((long) requests.size(), new Follower());
             return Future.succeededFuture((long) requests.size());
         }
-        if (question instanceof NextEvents next) {
+        if (message instanceof NextEvents next) {
             pulls++;
             Follower follower = open.get(next.follower());
             if (follower == null) {
                 return Future.succeededFuture(new WatchEvents(List.of(), true));
             }
-            if (!follower.ready.isEmpty()) {
-                return Future.succeededFuture(follower.ready.remove());
+            if (!follower.buffered.isEmpty()) {
+                return Future.succeededFuture(follower.buffered.remove());
             }
-            follower.waiting = Promise.promise();
-            return follower.waiting.future();
+            follower.pendingPull = Promise.promise();
+            return follower.pendingPull.future();
         }
-        if (question instanceof MarkNow) {
-            tell(new WatchEvent.Synced("last"));
+        if (message instanceof MarkNow) {
+            emit(new WatchEvent.Synced("last"));
         }
-        if (question instanceof Unfollow unfollow && open.containsKey(unfollow.follower())) {
-            open.remove(unfollow.follower()).tell(new WatchEvents(List.of(), true));
+        if (message instanceof Unfollow unfollow && open.containsKey(unfollow.follower())) {
+            open.remove(unfollow.follower()).emit(new WatchEvents(List.of(), true));
         }
         return Future.succeededFuture();
     }
 
     /** Sends the events to every open follower as one batch. */
-    public void tell(WatchEvent... events) {
-        tell(new WatchEvents(List.of(events), false));
+    public void emit(WatchEvent... events) {
+        emit(new WatchEvents(List.of(events), false));
     }
 
     /** Ends the stream of every open follower with the given event. */
     public void end(WatchEvent last) {
-        tell(new WatchEvents(List.of(last), true));
+        emit(new WatchEvents(List.of(last), true));
     }
 
-    private synchronized void tell(WatchEvents events) {
-        List.copyOf(open.values()).forEach(follower -> follower.tell(events));
+    private synchronized void emit(WatchEvents events) {
+        List.copyOf(open.values()).forEach(follower -> follower.emit(events));
     }
 
     /** Returns all watch requests received so far. */
@@ -98,7 +98,7 @@ public final class FakeFollowers {
     }
 
     /** Returns the number of followers that have not unfollowed. */
-    public synchronized int open() {
+    public synchronized int openCount() {
         return open.size();
     }
 

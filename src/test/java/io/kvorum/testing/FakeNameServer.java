@@ -22,15 +22,15 @@ public final class FakeNameServer implements AutoCloseable {
     /** The A records: IPv4 addresses by host name. */
     private final Map<String, String> records = new ConcurrentHashMap<>();
 
-    private final Vertx own = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
-    private final Vertx asking;
+    private final Vertx serverVertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
+    private final Vertx clientVertx;
 
     public FakeNameServer() {
-        DatagramSocket socket = own.createDatagramSocket();
+        DatagramSocket socket = serverVertx.createDatagramSocket();
         socket.handler(query -> socket.send(
-                answer(query.data()), query.sender().port(), query.sender().host()));
+                responseTo(query.data()), query.sender().port(), query.sender().host()));
         int port = await(socket.listen(0, "127.0.0.1")).localAddress().port();
-        asking = Vertx.vertx(new VertxOptions()
+        clientVertx = Vertx.vertx(new VertxOptions()
                 .setAddressResolverOptions(new AddressResolverOptions()
                         .addServer("127.0.0.1:" + port)
                         .setSearchDomains(List.of())));
@@ -38,7 +38,7 @@ public final class FakeNameServer implements AutoCloseable {
 
     /** Returns the Vert.x instance that uses this server. */
     public Vertx vertx() {
-        return asking;
+        return clientVertx;
     }
 
     public void set(String name, String address) {
@@ -46,26 +46,26 @@ public final class FakeNameServer implements AutoCloseable {
     }
 
     /** Builds the response to a query, in the format of RFC 1035, section 4.1. */
-    private Buffer answer(Buffer query) {
+    private Buffer responseTo(Buffer query) {
         List<String> labels = new ArrayList<>();
-        int at = HEADER_BYTES;
-        for (; query.getByte(at) > 0; at += query.getByte(at) + 1) {
-            labels.add(query.getString(at + 1, at + 1 + query.getByte(at)));
+        int offset = HEADER_BYTES;
+        for (; query.getByte(offset) > 0; offset += query.getByte(offset) + 1) {
+            labels.add(query.getString(offset + 1, offset + 1 + query.getByte(offset)));
         }
-        String address = query.getShort(at + 1) == TYPE_A ? records.get(String.join(".", labels)) : null;
-        Buffer answer = Buffer.buffer(query.getBytes(0, at + 5))
+        String address = query.getShort(offset + 1) == TYPE_A ? records.get(String.join(".", labels)) : null;
+        Buffer response = Buffer.buffer(query.getBytes(0, offset + 5))
                 .setUnsignedShort(2, 0x8180)
                 .setInt(8, 0);
         if (address != null) {
-            IntStream.of(0xC000 + HEADER_BYTES, TYPE_A, 1, 0, 600, 4).forEach(answer::appendUnsignedShort);
-            answer.setUnsignedShort(6, 1).appendBytes(NetUtil.createByteArrayFromIpAddressString(address));
+            IntStream.of(0xC000 + HEADER_BYTES, TYPE_A, 1, 0, 600, 4).forEach(response::appendUnsignedShort);
+            response.setUnsignedShort(6, 1).appendBytes(NetUtil.createByteArrayFromIpAddressString(address));
         }
-        return answer;
+        return response;
     }
 
     @Override
     public void close() {
-        await(asking.close());
-        await(own.close());
+        await(clientVertx.close());
+        await(serverVertx.close());
     }
 }

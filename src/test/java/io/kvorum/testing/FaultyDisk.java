@@ -33,7 +33,7 @@ import java.util.function.Predicate;
  * turn.
  */
 public final class FaultyDisk implements Disk {
-    private static final int BLOCK = 512;
+    private static final int BLOCK_BYTES = 512;
 
     /** The directory entries that are certain to survive a power loss. */
     private final SortedMap<String, Inode> durableNames = new TreeMap<>();
@@ -50,21 +50,21 @@ public final class FaultyDisk implements Disk {
     private long capacity = Long.MAX_VALUE;
 
     /** Whether {@link #usableBytes} ignores the capacity, as it does under a disk quota. */
-    private boolean quota;
+    private boolean isCapacityHidden;
 
     private Predicate<String> failingSyncs = name -> false;
     private Predicate<String> failingReads = name -> false;
-    private Predicate<String> refusedOpenings = name -> false;
-    private Predicate<String> refusedDeletions = name -> false;
+    private Predicate<String> failingOpens = name -> false;
+    private Predicate<String> failingDeletes = name -> false;
 
     /** Decides for each unsynced change whether a failed sync persists it anyway. */
-    private BooleanSupplier landing = () -> false;
+    private BooleanSupplier survivesFailedSync = () -> false;
 
     /** The number of the operation at which the disk fills up, or -1 for never. */
     private int fullAt = -1;
 
     /** The free space that remains at that operation. */
-    private long roomWhenFull;
+    private long freeBytesWhenFull;
 
     /** The number of operations so far, which is also the number of the next one. */
     private int operations;
@@ -74,12 +74,12 @@ public final class FaultyDisk implements Disk {
     /** The number of the operation at which the power fails, or -1 for never. */
     private int powerLossAt = -1;
 
-    private boolean off;
+    private boolean isPoweredOff;
     private boolean overwritable;
     /** Runs asynchronous overwrites. It is null until they are enabled. */
-    private Background overwriting;
+    private Background overwriteExecutor;
 
-    private BooleanSupplier refusing = () -> false;
+    private BooleanSupplier refusesOverwrite = () -> false;
 
     /** Thrown by the operation at which the power fails, and by every later access. */
     public static final class PowerLoss extends RuntimeException {
@@ -139,7 +139,7 @@ public final class FaultyDisk implements Disk {
     }
 
     /** Returns a disk on which the given files are already durable. */
-    public static FaultyDisk holding(Map<String, byte[]> files) {
+    public static FaultyDisk withFiles(Map<String, byte[]> files) {
         FaultyDisk disk = new FaultyDisk();
         files.forEach((name, bytes) -> {
             Inode inode = new Inode();
@@ -158,7 +158,7 @@ public final class FaultyDisk implements Disk {
         return disk;
     }
 
-    /** Whether the test rig should call {@link #overwriteOn} when it starts a store on this disk. */
+    /** Whether the test rig should call {@link #enableOverwrites} when it starts a store on this disk. */
     public boolean isOverwritable() {
         return overwritable;
     }
@@ -172,7 +172,7 @@ public final class FaultyDisk implements Disk {
 
     /** Simulates a process crash and returns this disk. The page cache survives, so no write is lost. */
     public FaultyDisk afterKill() {
-        off = false;
+        isPoweredOff = false;
         powerLossAt = -1;
         return this;
     }
@@ -183,14 +183,14 @@ public final class FaultyDisk implements Disk {
      * @param survives decides for each unsynced change whether it reached the disk
      */
     public FaultyDisk afterPowerLoss(BooleanSupplier survives) {
-        SortedMap<String, Inode> left = new TreeMap<>(durableNames);
+        SortedMap<String, Inode> survivingNames = new TreeMap<>(durableNames);
         for (NameChange change : unsyncedNames) {
             if (survives.getAsBoolean()) {
-                change.applyTo(left);
+                change.applyTo(survivingNames);
             }
         }
         SortedMap<String, byte[]> files = new TreeMap<>();
-        left.forEach((name, inode) -> {
+        survivingNames.forEach((name, inode) -> {
             Content content = new Content();
             content.write(0, inode.durable.copy());
             for (Change change : inode.unsynced) {
@@ -198,10 +198,10 @@ public final class FaultyDisk implements Disk {
             }
             files.put(name, content.copy());
         });
-        FaultyDisk next = holding(files);
+        FaultyDisk next = withFiles(files);
         next.capacity = capacity;
         next.overwritable = overwritable;
-        next.refusing = refusing;
+        next.refusesOverwrite = refusesOverwrite;
         return next;
     }
 
@@ -211,23 +211,23 @@ public final class FaultyDisk implements Disk {
     }
 
     /** Enables asynchronous overwrites, which run on the given executor. */
-    public void overwriteOn(Background background) {
-        overwriting = background;
+    public void enableOverwrites(Background background) {
+        overwriteExecutor = background;
     }
 
     /** Lets the supplier decide for each overwrite whether it is refused after half of its bytes were written. */
     public void refuseOverwrites(BooleanSupplier refuses) {
-        refusing = refuses;
+        refusesOverwrite = refuses;
     }
 
     /** Limits the total size of all files. */
-    public void limitTo(long bytes) {
+    public void setCapacity(long bytes) {
         capacity = bytes;
     }
 
     /** Makes the capacity act like a disk quota: writes fail at the limit, but the disk still reports plenty of free space. */
-    public void hideLimit() {
-        quota = true;
+    public void hideCapacity() {
+        isCapacityHidden = true;
     }
 
     /** Returns the number of files that are open for writing. */
@@ -236,7 +236,7 @@ public final class FaultyDisk implements Disk {
     }
 
     /** Returns the total size of all files. */
-    public long used() {
+    public long usedBytes() {
         return names.values().stream().mapToLong(inode -> inode.cached.length).sum();
     }
 
@@ -256,29 +256,29 @@ public final class FaultyDisk implements Disk {
     }
 
     /** Makes opening the matching files for writing fail with "Too many open files". */
-    public void refuseToOpen(Predicate<String> files) {
-        refusedOpenings = files;
+    public void failOpensOf(Predicate<String> files) {
+        failingOpens = files;
     }
 
     /** Makes deleting the matching files fail. */
-    public void refuseToDelete(Predicate<String> files) {
-        refusedDeletions = files;
+    public void failDeletesOf(Predicate<String> files) {
+        failingDeletes = files;
     }
 
     /** Lets the supplier decide for each unsynced change whether a failed sync persists it anyway. By default it persists none. */
-    public void landOnFailedSyncs(BooleanSupplier lands) {
-        landing = lands;
+    public void persistOnFailedSyncs(BooleanSupplier survives) {
+        survivesFailedSync = survives;
     }
 
     /**
      * Schedules the disk to fill up at an operation. If that operation is a creation or a rename, it fails.
      *
      * @param operation the operation's index, where 0 is the next one
-     * @param room the free space that remains
+     * @param freeBytes the free space that remains
      */
-    public void fillUpAt(int operation, long room) {
+    public void fillUpAt(int operation, long freeBytes) {
         fullAt = operations + operation;
-        roomWhenFull = room;
+        freeBytesWhenFull = freeBytes;
     }
 
     /** Schedules a power loss at the operation with the given index, where 0 is the next one. */
@@ -286,7 +286,7 @@ public final class FaultyDisk implements Disk {
         powerLossAt = operations + operation;
     }
 
-    public void keepPower() {
+    public void cancelPowerLoss() {
         powerLossAt = -1;
     }
 
@@ -300,49 +300,49 @@ public final class FaultyDisk implements Disk {
         return lastOperation;
     }
 
-    public boolean isOff() {
-        return off;
+    public boolean isPoweredOff() {
+        return isPoweredOff;
     }
 
     /**
      * Counts an operation, and cuts the power if that is due. A sync calls this first, so an interrupted sync has no effect. A change
      * calls it last, so an interrupted change is in the page cache and may survive.
      */
-    private void operation(String what) {
+    private void countOperation(String description) {
         requirePower();
-        lastOperation = what;
+        lastOperation = description;
         if (operations++ == powerLossAt) {
-            off = true;
+            isPoweredOff = true;
         }
         requirePower();
     }
 
     private void requirePower() {
-        if (off) {
+        if (isPoweredOff) {
             throw new PowerLoss();
         }
     }
 
-    private boolean fillsUpNow() {
+    private boolean fillUpIfDue() {
         boolean now = operations == fullAt;
         if (now) {
             fullAt = -1;
-            limitTo(used() + roomWhenFull);
+            setCapacity(usedBytes() + freeBytesWhenFull);
         }
         return now;
     }
 
-    private void requireSlot() throws DiskFullException {
-        if (fillsUpNow()) {
+    private void allocateDirectoryEntry() throws DiskFullException {
+        if (fillUpIfDue()) {
             throw new DiskFullException("No space left on device", null);
         }
     }
 
-    private void change(String what, NameChange change) {
+    private void changeDirectory(String description, NameChange change) {
         requirePower();
         change.applyTo(names);
         unsyncedNames.add(change);
-        operation(what);
+        countOperation(description);
     }
 
     private Inode inode(String name) throws IOException {
@@ -373,20 +373,20 @@ public final class FaultyDisk implements Disk {
 
     @Override
     public InputStream read(String name) throws IOException {
-        InputStream whole = new ByteArrayInputStream(inode(name).cached.copy());
-        return failingReads.test(name) ? new Unreadable(whole) : whole;
+        InputStream content = new ByteArrayInputStream(inode(name).cached.copy());
+        return failingReads.test(name) ? new BadSectorStream(content) : content;
     }
 
     @Override
     public DiskFile open(String name) throws IOException {
         requirePower();
-        if (refusedOpenings.test(name)) {
+        if (failingOpens.test(name)) {
             throw new NotOpenedException(name + ": Too many open files", null);
         }
         if (!names.containsKey(name)) {
-            requireSlot();
+            allocateDirectoryEntry();
             Inode created = new Inode();
-            change("create " + name, names -> names.put(name, created));
+            changeDirectory("create " + name, names -> names.put(name, created));
         }
         OpenFile file = new OpenFile(name, inode(name));
         open.add(file);
@@ -396,8 +396,8 @@ public final class FaultyDisk implements Disk {
     @Override
     public void rename(String from, String to) throws IOException {
         Inode moved = inode(from);
-        requireSlot();
-        change("rename " + from, names -> {
+        allocateDirectoryEntry();
+        changeDirectory("rename " + from, names -> {
             names.remove(from);
             names.put(to, moved);
         });
@@ -406,21 +406,21 @@ public final class FaultyDisk implements Disk {
     @Override
     public void delete(String name) throws IOException {
         requirePower();
-        if (refusedDeletions.test(name)) {
+        if (failingDeletes.test(name)) {
             throw new IOException("Operation not permitted");
         }
         if (names.containsKey(name)) {
-            change("delete " + name, names -> names.remove(name));
+            changeDirectory("delete " + name, names -> names.remove(name));
         }
     }
 
     @Override
     public void syncDirectory() throws IOException {
-        operation("sync .");
+        countOperation("sync .");
         boolean fails = failingSyncs.test(".");
         if (fails) {
             unsyncedNames.stream()
-                    .filter(change -> landing.getAsBoolean())
+                    .filter(change -> survivesFailedSync.getAsBoolean())
                     .forEach(change -> change.applyTo(durableNames));
         } else {
             durableNames.clear();
@@ -435,16 +435,16 @@ public final class FaultyDisk implements Disk {
     @Override
     public long usableBytes() {
         requirePower();
-        return quota ? 1L << 40 : room();
+        return isCapacityHidden ? 1L << 40 : freeBytes();
     }
 
-    private long room() {
-        return Math.max(0, capacity - used());
+    private long freeBytes() {
+        return Math.max(0, capacity - usedBytes());
     }
 
     /** A stream that throws an I/O error instead of reporting end-of-file. */
-    private static final class Unreadable extends FilterInputStream {
-        Unreadable(InputStream readable) {
+    private static final class BadSectorStream extends FilterInputStream {
+        BadSectorStream(InputStream readable) {
             super(readable);
         }
 
@@ -464,7 +464,7 @@ public final class FaultyDisk implements Disk {
         /** Models a lazy open: the first call of {@link #canOverwrite()} returns false, and only prepares the file. */
         private boolean canOverwrite;
 
-        private boolean overwrites;
+        private boolean isOverwriteInFlight;
 
         OpenFile(String name, Inode inode) {
             this.name = name;
@@ -482,12 +482,12 @@ public final class FaultyDisk implements Disk {
             write("write", offset, bytes);
         }
 
-        private void write(String how, long offset, ByteBuffer bytes) throws IOException {
+        private void write(String kind, long offset, ByteBuffer bytes) throws IOException {
             requirePower();
-            fillsUpNow();
+            fillUpIfDue();
             long growth = Math.max(0, offset + bytes.remaining() - inode.cached.length);
-            long room = room();
-            byte[] data = new byte[(int) (bytes.remaining() - Math.max(0, growth - room))];
+            long freeBytes = freeBytes();
+            byte[] data = new byte[(int) (bytes.remaining() - Math.max(0, growth - freeBytes))];
             bytes.get(data);
             boolean grows = offset + data.length > inode.cached.length;
             inode.cached.write(offset, data);
@@ -495,51 +495,52 @@ public final class FaultyDisk implements Disk {
                 if (grows && survives.getAsBoolean()) {
                     content.truncate(Math.max(content.length, offset + data.length));
                 }
-                int at = 0;
-                while (at < data.length) {
-                    int length = (int) Math.min(data.length - at, BLOCK - (offset + at) % BLOCK);
+                int position = 0;
+                while (position < data.length) {
+                    int length =
+                            (int) Math.min(data.length - position, BLOCK_BYTES - (offset + position) % BLOCK_BYTES);
                     if (survives.getAsBoolean()) {
-                        content.write(offset + at, Arrays.copyOfRange(data, at, at + length));
+                        content.write(offset + position, Arrays.copyOfRange(data, position, position + length));
                     }
-                    at += length;
+                    position += length;
                 }
             });
-            operation(how + " " + name);
-            if (growth > room) {
+            countOperation(kind + " " + name);
+            if (growth > freeBytes) {
                 throw new DiskFullException("No space left on device", null);
             }
         }
 
         @Override
         public boolean canOverwrite() {
-            boolean can = canOverwrite;
-            canOverwrite = overwriting != null;
-            return can;
+            boolean wasReady = canOverwrite;
+            canOverwrite = overwriteExecutor != null;
+            return wasReady;
         }
 
         @Override
-        public void overwrite(long offset, byte[] bytes, Overwriting over) {
-            if (!canOverwrite || overwrites || offset + bytes.length > inode.cached.length) {
+        public void overwrite(long offset, byte[] bytes, Overwriting listener) {
+            if (!canOverwrite || isOverwriteInFlight || offset + bytes.length > inode.cached.length) {
                 throw new AssertionError("Overwrites " + bytes.length + " bytes of " + name + " at " + offset);
             }
-            overwrites = true;
-            overwriting.<Runnable>run(
-                    () -> overwritten(offset, bytes, over),
-                    told -> {
-                        overwrites = false;
-                        told.run();
+            isOverwriteInFlight = true;
+            overwriteExecutor.<Runnable>run(
+                    () -> performOverwrite(offset, bytes, listener),
+                    callback -> {
+                        isOverwriteInFlight = false;
+                        callback.run();
                     },
-                    cause -> over.failed(cause instanceof IOException io ? io : new IOException(cause)));
+                    cause -> listener.failed(cause instanceof IOException io ? io : new IOException(cause)));
         }
 
-        private Runnable overwritten(long offset, byte[] bytes, Overwriting over) throws IOException {
-            if (refusing.getAsBoolean()) {
+        private Runnable performOverwrite(long offset, byte[] bytes, Overwriting listener) throws IOException {
+            if (refusesOverwrite.getAsBoolean()) {
                 write("overwrite", offset, ByteBuffer.wrap(bytes, 0, bytes.length / 2));
-                return over::refused;
+                return listener::refused;
             }
             write("overwrite", offset, ByteBuffer.wrap(bytes));
             sync();
-            return over::landed;
+            return listener::completed;
         }
 
         @Override
@@ -551,17 +552,17 @@ public final class FaultyDisk implements Disk {
                     content.truncate(length);
                 }
             });
-            operation("truncate " + name);
+            countOperation("truncate " + name);
         }
 
         @Override
         public void sync() throws IOException {
-            operation("sync " + name);
+            countOperation("sync " + name);
             boolean fails = failingSyncs.test(name);
-            inode.unsynced.forEach(change -> change.applyTo(inode.durable, fails ? landing : () -> true));
+            inode.unsynced.forEach(change -> change.applyTo(inode.durable, fails ? survivesFailedSync : () -> true));
             inode.unsynced.clear();
             if (fails) {
-                throw room() == 0
+                throw freeBytes() == 0
                         ? new DiskFullException("The disk that holds /test is full", null)
                         : new IOException("Input/output error");
             }

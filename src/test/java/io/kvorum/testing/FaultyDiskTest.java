@@ -25,7 +25,7 @@ class FaultyDiskTest extends DiskContract {
     }
 
     @Test
-    void a_power_loss_may_take_what_was_not_synced_and_never_what_was() throws IOException {
+    void a_power_loss_may_lose_unsynced_data_but_never_synced_data() throws IOException {
         DiskFile file = disk.open("a");
         file.write(0, bytes("safe"));
         file.sync();
@@ -39,7 +39,7 @@ class FaultyDiskTest extends DiskContract {
     }
 
     @Test
-    void a_synced_file_without_a_synced_name_may_vanish() throws IOException {
+    void a_synced_file_may_vanish_until_its_directory_is_synced() throws IOException {
         DiskFile file = disk.open("a");
         file.write(0, bytes("x"));
         file.sync();
@@ -47,7 +47,7 @@ class FaultyDiskTest extends DiskContract {
     }
 
     @Test
-    void after_a_failed_sync_the_cache_shows_what_the_disk_never_got() throws IOException {
+    void after_a_failed_sync_data_stays_readable_but_never_becomes_durable() throws IOException {
         DiskFile file = disk.open("a");
         disk.syncDirectory();
         disk.failSyncsOf("a"::equals);
@@ -60,8 +60,8 @@ class FaultyDiskTest extends DiskContract {
     }
 
     @Test
-    void a_full_disk_takes_a_part() throws IOException {
-        disk.limitTo(3);
+    void a_full_disk_causes_a_partial_write() throws IOException {
+        disk.setCapacity(3);
         DiskFile file = disk.open("a");
         assertThatThrownBy(() -> file.write(0, bytes("hello"))).isInstanceOf(DiskFullException.class);
         assertThat(disk.files().get("a")).asString().isEqualTo("hel");
@@ -69,7 +69,7 @@ class FaultyDiskTest extends DiskContract {
     }
 
     @Test
-    void without_power_nothing_works() throws IOException {
+    void every_access_fails_after_a_power_loss() throws IOException {
         DiskFile file = disk.open("a");
         disk.losePowerAt(0);
         assertThatThrownBy(() -> file.write(0, bytes("x"))).isInstanceOf(FaultyDisk.PowerLoss.class);

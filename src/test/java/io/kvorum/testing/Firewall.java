@@ -15,16 +15,16 @@ import java.util.TreeSet;
  */
 public final class Firewall {
     private final Set<String> down = new TreeSet<>();
-    private final Set<String> mute = new TreeSet<>();
+    private final Set<String> muted = new TreeSet<>();
 
     /** The extra latency of calls to each node. */
-    private final Map<String, Long> slow = new TreeMap<>();
+    private final Map<String, Long> delayMillis = new TreeMap<>();
 
     /** The paused nodes, each with the requests that it will handle when it resumes. */
     private final Map<String, List<Runnable>> paused = new LinkedHashMap<>();
 
     /** The groups of nodes that can reach each other. The list is empty while there is no partition. */
-    private List<Set<String>> islands = List.of();
+    private List<Set<String>> partitions = List.of();
 
     /** Takes the node down. Connections to and from it are refused, so calls fail with a definite outcome. */
     public void down(String node) {
@@ -43,35 +43,35 @@ public final class Firewall {
 
     /** Resumes the node, which handles its queued requests in order. */
     public void resume(String node) {
-        List<Runnable> taken = paused.remove(node);
-        if (taken != null) {
-            taken.forEach(Runnable::run);
+        List<Runnable> queued = paused.remove(node);
+        if (queued != null) {
+            queued.forEach(Runnable::run);
         }
     }
 
     /** Drops the node's responses. It still executes the requests. */
     public void mute(String node) {
-        mute.add(node);
+        muted.add(node);
     }
 
     /** Sets the extra latency of every call to the node. */
-    public void slow(String node, long millis) {
-        slow.put(node, millis);
+    public void delay(String node, long millis) {
+        delayMillis.put(node, millis);
     }
 
     /** Partitions the network. Messages between groups are dropped, and a node that is in no group is isolated. */
-    public void cut(List<? extends Collection<String>> groups) {
-        List<Set<String>> cut = new ArrayList<>();
-        groups.forEach(group -> cut.add(new TreeSet<>(group)));
-        islands = cut;
+    public void partition(List<? extends Collection<String>> groups) {
+        List<Set<String>> sides = new ArrayList<>();
+        groups.forEach(group -> sides.add(new TreeSet<>(group)));
+        partitions = sides;
     }
 
     /** Removes all faults, and resumes all paused nodes. */
     public void heal() {
         down.clear();
-        mute.clear();
-        slow.clear();
-        islands = List.of();
+        muted.clear();
+        delayMillis.clear();
+        partitions = List.of();
         for (String node : List.copyOf(paused.keySet())) {
             resume(node);
         }
@@ -85,28 +85,28 @@ public final class Firewall {
         return paused.containsKey(node);
     }
 
-    boolean isMute(String node) {
-        return mute.contains(node);
+    boolean isMuted(String node) {
+        return muted.contains(node);
     }
 
     long delayMillis(String node) {
-        return slow.getOrDefault(node, 0L);
+        return delayMillis.getOrDefault(node, 0L);
     }
 
     boolean separates(String one, String other) {
-        if (islands.isEmpty()) {
+        if (partitions.isEmpty()) {
             return false;
         }
-        return islands.stream().noneMatch(island -> island.contains(one) && island.contains(other));
+        return partitions.stream().noneMatch(side -> side.contains(one) && side.contains(other));
     }
 
     /** Delivers a request to the node, or queues it if the node is paused. */
-    void enter(String node, Runnable work) {
-        List<Runnable> taken = paused.get(node);
-        if (taken != null) {
-            taken.add(work);
+    void deliver(String node, Runnable request) {
+        List<Runnable> queued = paused.get(node);
+        if (queued != null) {
+            queued.add(request);
         } else {
-            work.run();
+            request.run();
         }
     }
 }

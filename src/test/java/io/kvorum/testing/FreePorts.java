@@ -12,9 +12,9 @@ import java.util.stream.Stream;
  * outgoing connection can take one in the meantime. Each test JVM reserves its own block, so parallel tests cannot either.
  */
 public final class FreePorts {
-    private static final int FIRST = 10_000;
-    private static final int END = 32_000;
-    private static final int BLOCK = 250;
+    private static final int FIRST_PORT = 10_000;
+    private static final int END_PORT = 32_000;
+    private static final int BLOCK_SIZE = 250;
 
     /** Listens on the port below the block until the process ends, which tells other processes that the block is taken. */
     private static final ServerSocket CLAIM = claimBlock();
@@ -25,33 +25,34 @@ public final class FreePorts {
     private FreePorts() {}
 
     /** Returns the given number of distinct free ports. */
-    public static List<Integer> some(int count) {
-        return Stream.generate(() -> row(1)).limit(count).toList();
+    public static List<Integer> allocate(int count) {
+        return Stream.generate(() -> allocateRange(1)).limit(count).toList();
     }
 
     /** Finds a range of consecutive free ports, and returns the first. */
-    public static synchronized int row(int count) {
-        for (int tried = 0; tried < BLOCK; tried++) {
-            int offset = next + count > BLOCK ? 0 : next;
+    public static synchronized int allocateRange(int count) {
+        for (int tried = 0; tried < BLOCK_SIZE; tried++) {
+            int offset = next + count > BLOCK_SIZE ? 0 : next;
             next = offset + count;
             int first = CLAIM.getLocalPort() + 1 + offset;
             if (IntStream.range(first, first + count).allMatch(FreePorts::isFree)) {
                 return first;
             }
         }
-        throw new IllegalStateException("The " + BLOCK + " ports above " + CLAIM.getLocalPort() + " are taken");
+        throw new IllegalStateException("The " + BLOCK_SIZE + " ports above " + CLAIM.getLocalPort() + " are taken");
     }
 
     private static ServerSocket claimBlock() {
-        IOException refusal = null;
-        for (int port = FIRST; port + BLOCK < END; port += BLOCK + 1) {
+        IOException lastFailure = null;
+        for (int port = FIRST_PORT; port + BLOCK_SIZE < END_PORT; port += BLOCK_SIZE + 1) {
             try {
                 return listen(port);
             } catch (IOException taken) {
-                refusal = taken;
+                lastFailure = taken;
             }
         }
-        throw new IllegalStateException("No block of ports is free from " + FIRST + " to " + END, refusal);
+        throw new IllegalStateException(
+                "No block of ports is free from " + FIRST_PORT + " to " + END_PORT, lastFailure);
     }
 
     private static boolean isFree(int port) {

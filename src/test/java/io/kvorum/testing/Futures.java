@@ -12,16 +12,16 @@ import java.util.function.Supplier;
 
 /** Waits for Vert.x futures and asserts on their outcomes. The methods that wait must not be called on an event loop. */
 public final class Futures {
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     private Futures() {}
 
     /** Waits for the future and returns its result. A failure is rethrown without being wrapped. */
     public static <T> T await(Future<T> future) {
         try {
-            return future.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return future.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            throw new AssertionError("The future did not complete within " + PATIENCE_SECONDS + " s", e);
+            throw new AssertionError("The future did not complete within " + TIMEOUT_SECONDS + " s", e);
         }
     }
 
@@ -57,9 +57,11 @@ public final class Futures {
     }
 
     /** Waits for the future, asserts that it failed with the given type, and returns the failure. */
-    public static <E extends Throwable> E failure(Future<?> future, Class<E> type) {
+    public static <E extends Throwable> E awaitFailure(Future<?> future, Class<E> type) {
         Throwable failure = catchThrowable(() -> await(future));
-        assertThat(failure).as("failure of the future (its result: %s)", future.result()).isInstanceOf(type);
+        assertThat(failure)
+                .as("failure of the future (its result: %s)", future.result())
+                .isInstanceOf(type);
         return type.cast(failure);
     }
 }

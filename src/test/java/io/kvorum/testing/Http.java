@@ -21,7 +21,7 @@ public final class Http {
     private Http() {}
 
     /** An HTTP response with its body as text. */
-    public record Answer(int status, String body, MultiMap headers) {
+    public record Response(int status, String body, MultiMap headers) {
         public JsonObject json() {
             return new JsonObject(body);
         }
@@ -31,53 +31,53 @@ public final class Http {
         }
     }
 
-    public static Answer get(String url, String... headers) {
+    public static Response get(String url, String... headers) {
         return send("GET", url, null, null, headers);
     }
 
     /** Sends a PUT whose JSON body has the given string as its {@code value}. */
-    public static Answer put(String url, String value, String... headers) {
+    public static Response put(String url, String value, String... headers) {
         return putJson(url, new JsonObject().put("value", value).encode(), headers);
     }
 
     /** Sends a PUT with the given JSON body. */
-    public static Answer putJson(String url, String body, String... headers) {
+    public static Response putJson(String url, String body, String... headers) {
         return send("PUT", url, JSON, body, headers);
     }
 
-    public static Answer delete(String url, String... headers) {
+    public static Response delete(String url, String... headers) {
         return send("DELETE", url, null, null, headers);
     }
 
-    public static Answer patch(String url, String... headers) {
+    public static Response patch(String url, String... headers) {
         return send("PATCH", url, null, null, headers);
     }
 
-    public static Answer post(String url, JsonObject body, String... headers) {
+    public static Response post(String url, JsonObject body, String... headers) {
         return post(url, body.encode(), headers);
     }
 
     /** Sends a POST with the given JSON body. */
-    public static Answer post(String url, String json, String... headers) {
+    public static Response post(String url, String json, String... headers) {
         return send("POST", url, JSON, json, headers);
     }
 
     /** Sends a POST without a default content type. */
-    public static Answer postText(String url, String body, String... headers) {
+    public static Response postText(String url, String body, String... headers) {
         return send("POST", url, null, body, headers);
     }
 
-    private static Answer send(String method, String url, String type, String body, String... headers) {
+    private static Response send(String method, String url, String contentType, String body, String... headers) {
         HttpRequest<Buffer> request = WebClients.request(WebClients.PLAIN, method, URI.create(url));
         for (int i = 0; i < headers.length; i += 2) {
             request.headers().add(headers[i], headers[i + 1]);
         }
-        if (type != null && !request.headers().contains("Content-Type")) {
-            request.putHeader("Content-Type", type);
+        if (contentType != null && !request.headers().contains("Content-Type")) {
+            request.putHeader("Content-Type", contentType);
         }
         try {
             HttpResponse<Buffer> response = WebClients.send(request, body, TIMEOUT);
-            return new Answer(response.statusCode(), WebClients.text(response), response.headers());
+            return new Response(response.statusCode(), WebClients.text(response), response.headers());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -9,7 +9,7 @@ import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
  * <p>The budget grows with {@link Coverage#depth}. The seed is fixed, so a failure is reproducible, and it prints its interleaving.
  */
 public final class Interleavings {
-    private static final long PATIENCE_MILLIS = 300_000;
+    private static final long INVOCATION_TIMEOUT_MILLIS = 300_000;
 
     private Interleavings() {}
 
@@ -22,9 +22,9 @@ public final class Interleavings {
     public static void check(Class<?> operations) {
         new ModelCheckingOptions()
                 // A slow invocation only means a busy machine. Lincheck detects livelocks by counting loop iterations.
-                .invocationTimeout$lincheck(PATIENCE_MILLIS)
-                .iterations(Coverage.deeper(1, 5))
-                .invocationsPerIteration(Coverage.deeper(30, 100))
+                .invocationTimeout$lincheck(INVOCATION_TIMEOUT_MILLIS)
+                .iterations(Coverage.byDepth(1, 5))
+                .invocationsPerIteration(Coverage.byDepth(30, 100))
                 .threads(2)
                 .actorsPerThread(3)
                 .actorsBefore(2)

@@ -2,7 +2,7 @@ package io.kvorum.testing;
 
 import static org.awaitility.Awaitility.await;
 
-import io.kvorum.testing.NodeApi.Answer;
+import io.kvorum.testing.NodeApi.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -17,7 +17,7 @@ import java.util.TreeMap;
  */
 public final class LastWrites {
     /** The values that a read of one key may return. */
-    private static final class Allowed {
+    private static final class AllowedValues {
         /** The last acknowledged value, or null if there is none yet. */
         private String acknowledged;
 
@@ -25,24 +25,24 @@ public final class LastWrites {
         private final Set<String> unknown = new HashSet<>();
     }
 
-    private final Map<String, Allowed> keys = new TreeMap<>();
+    private final Map<String, AllowedValues> keys = new TreeMap<>();
     private int acknowledgements;
 
     /** Records the response to a write of {@code value}. */
-    public synchronized void record(String key, String value, Answer answer) {
-        Allowed allowed = keys.computeIfAbsent(key, unused -> new Allowed());
-        if (answer.status() == 200) {
+    public synchronized void record(String key, String value, Response response) {
+        AllowedValues allowed = keys.computeIfAbsent(key, unused -> new AllowedValues());
+        if (response.status() == 200) {
             allowed.acknowledged = value;
             allowed.unknown.clear();
             acknowledgements++;
-        } else if (!isDefinite(answer)) {
+        } else if (!isDefiniteFailure(response)) {
             allowed.unknown.add(value);
         }
     }
 
     /** Whether the response guarantees that the write was not applied and never will be. */
-    private static boolean isDefinite(Answer answer) {
-        return answer.status() == Answer.NOT_SENT || answer.outcome().equals("not_applied");
+    private static boolean isDefiniteFailure(Response response) {
+        return response.status() == Response.NOT_SENT || response.outcome().equals("not_applied");
     }
 
     public synchronized int acknowledgements() {
@@ -54,19 +54,19 @@ public final class LastWrites {
         List<String> violations = new ArrayList<>();
         keys.forEach((key, allowed) -> {
             // Retry on 503, which says nothing about the key: the node is starting or overloaded.
-            Answer answer = await("a response for " + key)
+            Response response = await("a response for " + key)
                     .atMost(Duration.ofSeconds(60))
                     .pollDelay(Duration.ZERO)
                     .until(() -> node.get(key), read -> read.status() != 503);
-            boolean absent = answer.status() == 404;
+            boolean absent = response.status() == 404;
             boolean legal = absent
                     ? allowed.acknowledged == null
-                    : answer.status() == 200
-                            && (answer.value().equals(allowed.acknowledged)
-                                    || allowed.unknown.contains(answer.value()));
+                    : response.status() == 200
+                            && (response.value().equals(allowed.acknowledged)
+                                    || allowed.unknown.contains(response.value()));
             if (!legal) {
                 violations.add(key + ": acknowledged " + allowed.acknowledged + ", unknown " + allowed.unknown
-                        + ", read " + (absent ? "nothing" : answer.status() + " " + answer.value()));
+                        + ", read " + (absent ? "nothing" : response.status() + " " + response.value()));
             }
         });
         return violations;

@@ -22,15 +22,15 @@ import org.awaitility.Awaitility;
  * supply the operations and their checks. An operation that throws stops its worker, and fails every later wait and {@link #close}.
  */
 public final class Load implements AutoCloseable {
-    private static final Duration POLL = Duration.ofMillis(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
-    private record Worker(AtomicInteger turns, CompletableFuture<Void> ended) {}
+    private record Worker(AtomicInteger iterations, CompletableFuture<Void> ended) {}
 
     private final Duration timeout;
     private final List<Worker> workers = new CopyOnWriteArrayList<>();
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
     /** Operations hold the read lock, and {@link #whilePaused} the write lock. It is fair, so that busy workers cannot starve a pause. */
-    private final ReadWriteLock gate = new ReentrantReadWriteLock(true);
+    private final ReadWriteLock pauseLock = new ReentrantReadWriteLock(true);
 
     private volatile boolean stopped;
 
@@ -40,23 +40,23 @@ public final class Load implements AutoCloseable {
     }
 
     /** Starts a worker. The operation receives the iteration number, starting at 0. */
-    public void repeat(Duration thinkTime, IntConsumer operation) {
-        start(thinkTime::toNanos, turn -> {
-            operation.accept(turn);
+    public void startWorker(Duration thinkTime, IntConsumer operation) {
+        start(thinkTime::toNanos, iteration -> {
+            operation.accept(iteration);
             return true;
         });
     }
 
     /** Starts a worker with random think times. */
-    public void repeat(Duration maxThinkTime, Random random, Runnable operation) {
-        start(() -> random.nextLong(maxThinkTime.toNanos()), turn -> {
+    public void startWorker(Duration maxThinkTime, Random random, Runnable operation) {
+        start(() -> random.nextLong(maxThinkTime.toNanos()), iteration -> {
             operation.run();
             return true;
         });
     }
 
     /** Starts a worker without think time, which ends when the operation returns false. */
-    public void repeatWhile(IntPredicate operation) {
+    public void startWorkerWhile(IntPredicate operation) {
         start(() -> 0, operation);
     }
 
@@ -70,8 +70,8 @@ public final class Load implements AutoCloseable {
 
     private void work(Worker worker, LongSupplier thinkNanos, IntPredicate operation) {
         try {
-            while (!stopped && takeTurn(operation, worker.turns().get())) {
-                worker.turns().incrementAndGet();
+            while (!stopped && runIteration(operation, worker.iterations().get())) {
+                worker.iterations().incrementAndGet();
                 LockSupport.parkNanos(thinkNanos.getAsLong());
             }
         } finally {
@@ -79,50 +79,55 @@ public final class Load implements AutoCloseable {
         }
     }
 
-    private boolean takeTurn(IntPredicate operation, int turn) {
-        gate.readLock().lock();
+    private boolean runIteration(IntPredicate operation, int iteration) {
+        pauseLock.readLock().lock();
         try {
-            return operation.test(turn);
+            return operation.test(iteration);
         } catch (Throwable failure) {
             fail(failure);
             return false;
         } finally {
-            gate.readLock().unlock();
+            pauseLock.readLock().unlock();
         }
     }
 
     /** Runs an action while no operation is in flight. Later operations see what it has written. */
     public void whilePaused(Runnable action) {
-        gate.writeLock().lock();
+        pauseLock.writeLock().lock();
         try {
             action.run();
         } finally {
-            gate.writeLock().unlock();
+            pauseLock.writeLock().unlock();
         }
     }
 
     /** Returns the total number of iterations that the workers have completed. */
-    public long turns() {
-        return workers.stream().mapToLong(worker -> worker.turns().get()).sum();
+    public long iterations() {
+        return workers.stream().mapToLong(worker -> worker.iterations().get()).sum();
     }
 
     /** Waits until each worker has completed the given number of additional iterations. */
-    public void awaitTurnsOfEach(int more) {
+    public void awaitIterationsPerWorker(int increase) {
         workers.stream()
-                .map(worker -> Map.entry(worker.turns(), worker.turns().get() + more))
+                .map(worker ->
+                        Map.entry(worker.iterations(), worker.iterations().get() + increase))
                 .toList()
-                .forEach(goal -> await("a worker's iterations", () -> goal.getKey().get() >= goal.getValue()));
+                .forEach(goal ->
+                        await("a worker's iterations", () -> goal.getKey().get() >= goal.getValue()));
     }
 
     /** Waits until the counter has increased by the given amount. */
-    public void awaitMore(String what, LongSupplier counter, int more) {
-        long goal = counter.getAsLong() + more;
-        await(what, () -> counter.getAsLong() >= goal);
+    public void awaitIncrease(String description, LongSupplier counter, int increase) {
+        long goal = counter.getAsLong() + increase;
+        await(description, () -> counter.getAsLong() >= goal);
     }
 
     /** Waits for a condition that is cheap to check. */
-    public void await(String what, Callable<Boolean> condition) {
-        Awaitility.await(what).atMost(timeout).pollInterval(POLL).until(() -> !failures.isEmpty() || condition.call());
+    public void await(String description, Callable<Boolean> condition) {
+        Awaitility.await(description)
+                .atMost(timeout)
+                .pollInterval(POLL_INTERVAL)
+                .until(() -> !failures.isEmpty() || condition.call());
         assertNothingFailed();
     }
 

@@ -13,13 +13,13 @@ class LoadTest {
     private final Load load = new Load(Duration.ofMinutes(1));
 
     @Test
-    void a_failed_operation_fails_waits_and_the_close() {
+    void await_and_close_report_a_failed_operation() {
         AssertionError failure = new AssertionError("a stale read");
-        load.repeat(Duration.ZERO, turn -> {
+        load.startWorker(Duration.ZERO, iteration -> {
             throw failure;
         });
 
-        assertThatThrownBy(() -> load.awaitTurnsOfEach(1)).hasCause(failure);
+        assertThatThrownBy(() -> load.awaitIterationsPerWorker(1)).hasCause(failure);
         assertThatThrownBy(load::close).hasCause(failure);
     }
 
@@ -27,13 +27,13 @@ class LoadTest {
     void no_operation_is_in_flight_during_a_pause_or_after_the_close() {
         AtomicInteger inFlight = new AtomicInteger();
         try (load) {
-            load.repeat(Duration.ZERO, turn -> {
+            load.startWorker(Duration.ZERO, iteration -> {
                 inFlight.incrementAndGet();
                 LockSupport.parkNanos(1_000_000);
                 inFlight.decrementAndGet();
             });
             for (int i = 0; i < 10; i++) {
-                load.awaitTurnsOfEach(1);
+                load.awaitIterationsPerWorker(1);
                 load.whilePaused(() -> assertThat(inFlight).hasValue(0));
             }
         }

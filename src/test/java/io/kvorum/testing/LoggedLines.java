@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 public final class LoggedLines implements AutoCloseable {
     private final Queue<String> lines = new ConcurrentLinkedQueue<>();
     private final Logger logger;
-    private final Level before;
+    private final Level originalLevel;
     private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
         @Override
         protected void append(ILoggingEvent event) {
@@ -23,7 +23,7 @@ public final class LoggedLines implements AutoCloseable {
 
     private LoggedLines(String name) {
         logger = (Logger) LoggerFactory.getLogger(name);
-        before = logger.getLevel();
+        originalLevel = logger.getLevel();
         logger.setLevel(Level.INFO);
         appender.start();
         logger.addAppender(appender);
@@ -41,6 +41,6 @@ public final class LoggedLines implements AutoCloseable {
     @Override
     public void close() {
         logger.detachAppender(appender);
-        logger.setLevel(before);
+        logger.setLevel(originalLevel);
     }
 }

@@ -34,7 +34,7 @@ public final class ManualBackground implements Background {
     }
 
     /** Returns the number of queued tasks. */
-    public int waiting() {
+    public int pendingTasks() {
         return queue.size();
     }
 }

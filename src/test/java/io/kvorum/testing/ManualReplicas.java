@@ -31,17 +31,17 @@ public final class ManualReplicas implements Replicas {
     private static final long START_MILLIS = 1_763_846_033_123L;
 
     private final List<Call<Record, Void>> stores = new ArrayList<>();
-    private final List<Call<Asked, Record>> fetches = new ArrayList<>();
+    private final List<Call<FetchArguments, Record>> fetches = new ArrayList<>();
     private final List<Call<WriteRequest, WriteAnswer>> forwards = new ArrayList<>();
 
     /** The nodes whose stores and fetches fail immediately, with the code of the failure. */
-    private final Map<String, FailureCode> refusing = new HashMap<>();
+    private final Map<String, FailureCode> immediateFailures = new HashMap<>();
 
     /** The nodes whose fetches complete immediately, with the record that they return. */
-    private final Map<String, Record> atOnce = new HashMap<>();
+    private final Map<String, Record> immediateRecords = new HashMap<>();
 
     /** The nodes that acknowledge stores immediately. */
-    private final Set<String> acking = new TreeSet<>();
+    private final Set<String> immediateAcks = new TreeSet<>();
 
     private final Set<String> down = new TreeSet<>();
 
@@ -49,31 +49,31 @@ public final class ManualReplicas implements Replicas {
     private final Promise<Void> durable = Promise.promise();
 
     /** The stubbed result of {@link #mint}. Without one, each call creates a new version. */
-    private Future<Minted> minted;
+    private Future<Minted> stubbedMint;
 
     private int mints;
-    private final List<Looking> looks = new ArrayList<>();
+    private final List<LookupArguments> lookups = new ArrayList<>();
 
     /** The result of a lookup of the local record. */
-    private Look look = new Look(false, null, null, 0);
+    private Lookup lookupResult = new Lookup(false, null, null, 0);
 
     /** The result of a lookup whose size limit is high enough for a large record. */
-    private Future<Look> grown = Future.succeededFuture(look);
+    private Future<Lookup> largeLookupResult = Future.succeededFuture(lookupResult);
 
     /** The arguments of a fetch: the key, and the coordinator's own copy, which is null if it supplied none. */
-    public record Asked(String key, Held held) {}
+    public record FetchArguments(String key, DigestedRecord held) {}
 
     /** The arguments of a lookup of the local record. */
-    public record Looking(long maxBytes, boolean digested) {}
+    public record LookupArguments(long maxBytes, boolean digested) {}
 
     /** A recorded call to a node, with the promise of its response. */
-    public record Call<I, O>(String node, I item, long deadlineNanos, Promise<O> promise) {}
+    public record Call<I, O>(String node, I payload, long deadlineNanos, Promise<O> promise) {}
 
     @Override
     public Future<Minted> mint(WriteRequest request) {
         mints++;
-        if (minted != null) {
-            return minted;
+        if (stubbedMint != null) {
+            return stubbedMint;
         }
         Dot dot = new Dot("self@1", mints);
         HybridTimestamp timestamp = HybridTimestamp.ofMillis(START_MILLIS + mints);
@@ -86,30 +86,33 @@ public final class ManualReplicas implements Replicas {
     public Future<Void> store(String node, Record record, long deadlineNanos) {
         Call<Record, Void> call = new Call<>(node, record, deadlineNanos, Promise.promise());
         stores.add(call);
-        if (refusing.containsKey(node)) {
-            call.promise().fail(failure(node, refusing.get(node)));
-        } else if (acking.contains(node)) {
+        if (immediateFailures.containsKey(node)) {
+            call.promise().fail(failure(node, immediateFailures.get(node)));
+        } else if (immediateAcks.contains(node)) {
             call.promise().complete();
         }
         return call.promise().future();
     }
 
     @Override
-    public Future<Record> fetch(String node, String key, Held held, long deadlineNanos) {
-        Call<Asked, Record> call = new Call<>(node, new Asked(key, held), deadlineNanos, Promise.promise());
+    public Future<Record> fetch(String node, String key, DigestedRecord held, long deadlineNanos) {
+        Call<FetchArguments, Record> call =
+                new Call<>(node, new FetchArguments(key, held), deadlineNanos, Promise.promise());
         fetches.add(call);
-        if (refusing.containsKey(node)) {
-            call.promise().fail(failure(node, refusing.get(node)));
-        } else if (atOnce.containsKey(node)) {
-            call.promise().complete(atOnce.get(node));
+        if (immediateFailures.containsKey(node)) {
+            call.promise().fail(failure(node, immediateFailures.get(node)));
+        } else if (immediateRecords.containsKey(node)) {
+            call.promise().complete(immediateRecords.get(node));
         }
         return call.promise().future();
     }
 
     @Override
-    public Future<Look> look(String key, long maxBytes, boolean digested, long deadlineNanos) {
-        looks.add(new Looking(maxBytes, digested));
-        return look.heldBack() > 0 && look.heldBack() <= maxBytes ? grown : Future.succeededFuture(look);
+    public Future<Lookup> lookup(String key, long maxBytes, boolean digested, long deadlineNanos) {
+        lookups.add(new LookupArguments(maxBytes, digested));
+        return lookupResult.omittedBytes() > 0 && lookupResult.omittedBytes() <= maxBytes
+                ? largeLookupResult
+                : Future.succeededFuture(lookupResult);
     }
 
     @Override
@@ -141,55 +144,55 @@ public final class ManualReplicas implements Replicas {
     /** Marks the node as down. Any store or fetch that is still sent to it fails immediately. */
     public void markDown(String node) {
         down.add(node);
-        refusing.put(node, FailureCode.UNAVAILABLE);
+        immediateFailures.put(node, FailureCode.UNAVAILABLE);
     }
 
     /** Marks the node as up again. */
     public void markUp(String node) {
         down.remove(node);
-        refusing.remove(node);
+        immediateFailures.remove(node);
     }
 
     /** Makes later stores and fetches at the node fail immediately. */
-    public void refuseAtOnce(String node, FailureCode code) {
-        refusing.put(node, code);
+    public void failImmediately(String node, FailureCode code) {
+        immediateFailures.put(node, code);
     }
 
     /** Makes the node acknowledge later stores immediately. */
-    public void ackAtOnce(String node) {
-        refusing.remove(node);
-        acking.add(node);
+    public void ackImmediately(String node) {
+        immediateFailures.remove(node);
+        immediateAcks.add(node);
     }
 
     /** Makes the node respond to later fetches immediately. A null record means that it does not have the key. */
-    public void answerAtOnce(String node, Record recordOrNull) {
-        refusing.remove(node);
-        atOnce.put(node, recordOrNull);
+    public void respondImmediately(String node, Record recordOrNull) {
+        immediateFailures.remove(node);
+        immediateRecords.put(node, recordOrNull);
     }
 
     /** Stubs the result of local lookups. */
-    public void lookShows(Look shown) {
-        look = shown;
+    public void stubLookup(Lookup result) {
+        lookupResult = result;
     }
 
     /** Stubs a large local record. A lookup gets the given result if its size limit allows, and otherwise only the record's length. */
-    public void lookShows(long lineBytes, Future<Look> whole) {
-        look = new Look(false, null, null, lineBytes);
-        grown = whole;
+    public void stubLargeLookup(long lineBytes, Future<Lookup> result) {
+        lookupResult = new Lookup(false, null, null, lineBytes);
+        largeLookupResult = result;
     }
 
     /** Stubs the result of later calls of {@link #mint}. */
-    public void mintEndsWith(Future<Minted> result) {
-        minted = result;
+    public void stubMint(Future<Minted> result) {
+        stubbedMint = result;
     }
 
     /** Completes the local fsync of the new version. */
-    public void selfIsDurable() {
+    public void completeLocalSync() {
         durable.complete();
     }
 
     /** Fails the local fsync of the new version. */
-    public void selfFails(FailureCode code) {
+    public void failLocalSync(FailureCode code) {
         durable.fail(failure("self", code));
     }
 
@@ -212,8 +215,8 @@ public final class ManualReplicas implements Replicas {
     }
 
     /** Completes all pending fetches at the node. A null record means that it does not have the key. */
-    public void answer(String node, Record recordOrNull) {
-        for (Call<Asked, Record> call : List.copyOf(fetches)) {
+    public void completeFetch(String node, Record recordOrNull) {
+        for (Call<FetchArguments, Record> call : List.copyOf(fetches)) {
             if (call.node().equals(node)) {
                 call.promise().tryComplete(recordOrNull);
             }
@@ -222,7 +225,7 @@ public final class ManualReplicas implements Replicas {
 
     /** Fails all pending fetches at the node. */
     public void failFetch(String node, FailureCode code) {
-        for (Call<Asked, Record> call : List.copyOf(fetches)) {
+        for (Call<FetchArguments, Record> call : List.copyOf(fetches)) {
             if (call.node().equals(node)) {
                 call.promise().tryFail(failure(node, code));
             }
@@ -236,8 +239,8 @@ public final class ManualReplicas implements Replicas {
     }
 
     /** Completes the most recent forwarded write. */
-    public void answerForward(WriteAnswer answer) {
-        forwards.get(forwards.size() - 1).promise().complete(answer);
+    public void completeForward(WriteAnswer response) {
+        forwards.get(forwards.size() - 1).promise().complete(response);
     }
 
     /** Returns the target node of each store, in call order. */
@@ -261,13 +264,13 @@ public final class ManualReplicas implements Replicas {
     }
 
     /** Returns all fetches, pending or completed. */
-    public List<Call<Asked, Record>> fetches() {
+    public List<Call<FetchArguments, Record>> fetches() {
         return fetches;
     }
 
     /** Returns all lookups of the local record. */
-    public List<Looking> looks() {
-        return looks;
+    public List<LookupArguments> lookups() {
+        return lookups;
     }
 
     /** Returns the number of calls of {@link #mint}. */

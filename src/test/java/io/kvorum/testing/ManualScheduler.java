@@ -8,20 +8,20 @@ import java.util.PriorityQueue;
 public final class ManualScheduler implements Scheduler {
     private final ManualClock clock;
     private final PriorityQueue<Task> tasks =
-            new PriorityQueue<>(Comparator.comparingLong(Task::dueMillis).thenComparingLong(Task::number));
+            new PriorityQueue<>(Comparator.comparingLong(Task::dueMillis).thenComparingLong(Task::sequence));
 
     /** The number of tasks scheduled so far, which is also the next sequence number. */
-    private long made;
+    private long scheduledCount;
 
     public ManualScheduler(ManualClock clock) {
         this.clock = clock;
     }
 
-    private record Task(long dueMillis, long number, Runnable body) {}
+    private record Task(long dueMillis, long sequence, Runnable body) {}
 
     @Override
     public Cancellable after(long delayMillis, Runnable body) {
-        Task task = new Task(now() + delayMillis, made++, body);
+        Task task = new Task(nowMillis() + delayMillis, scheduledCount++, body);
         tasks.add(task);
         return () -> tasks.remove(task);
     }
@@ -32,13 +32,13 @@ public final class ManualScheduler implements Scheduler {
         body.run();
     }
 
-    private long now() {
+    private long nowMillis() {
         return clock.nanoTime() / 1_000_000;
     }
 
     /** Runs the earliest task that is due. Returns false if none is due. */
     public boolean runOne() {
-        if (tasks.isEmpty() || tasks.peek().dueMillis() > now()) {
+        if (tasks.isEmpty() || tasks.peek().dueMillis() > nowMillis()) {
             return false;
         }
         tasks.poll().body().run();
@@ -46,12 +46,12 @@ public final class ManualScheduler implements Scheduler {
     }
 
     /** Returns the number of tasks ever scheduled, including those that have run or were cancelled. */
-    public long made() {
-        return made;
+    public long scheduledCount() {
+        return scheduledCount;
     }
 
     /** Returns the number of pending tasks, whether due or not. */
-    public int waiting() {
+    public int pendingTasks() {
         return tasks.size();
     }
 }

@@ -9,7 +9,7 @@ import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.KvConnection;
 import io.kvorum.client.WatchEvent;
 import io.kvorum.client.WatchOptions;
-import io.kvorum.testing.NodeApi.Answer;
+import io.kvorum.testing.NodeApi.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,13 +23,13 @@ import java.util.concurrent.ConcurrentHashMap;
  * is the only writer of those keys, so it can predict every response. A watch mirrors the items.
  */
 public final class MixedLoad implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String ITEMS = "items/";
     private static final int KEPT_ITEMS = 10;
     private static final Duration THINK_TIME = Duration.ofMillis(50);
 
-    private final SteadyClients plain;
-    private final Load load = new Load(PATIENCE);
+    private final SteadyClients steadyClients;
+    private final Load load = new Load(TIMEOUT);
 
     /** The keys of the items that exist according to the watch. */
     private final Set<String> watched = ConcurrentHashMap.newKeySet();
@@ -47,26 +47,26 @@ public final class MixedLoad implements AutoCloseable {
     /** The ETag of the last conditional write, or null before the first. */
     private String etag;
 
-    private volatile int turns;
+    private volatile int iterations;
 
-    /** @param watching the options of the watch's client, which fails over between its nodes by itself */
-    public MixedLoad(List<NodeApi> nodes, KvClientOptions watching) {
+    /** @param watchClientOptions the options of the watch's client, which fails over between its nodes by itself */
+    public MixedLoad(List<NodeApi> nodes, KvClientOptions watchClientOptions) {
         this.nodes = nodes;
-        watchAt(watching);
-        plain = new SteadyClients("plain", nodes);
-        load.repeat(THINK_TIME, unused -> takeTurn());
+        watchAt(watchClientOptions);
+        steadyClients = new SteadyClients("plain", nodes);
+        load.startWorker(THINK_TIME, unused -> runIteration());
     }
 
     /** Resumes the watch at other nodes, as a client does when a load balancer drains its node. */
-    public void watchAt(KvClientOptions watching) {
+    public void watchAt(KvClientOptions watchClientOptions) {
         if (watcher != null) {
             watcher.close();
         }
-        watcher = KvClient.connect(watching);
-        var unused = watcher.watch(WatchOptions.ofPrefix(ITEMS).since(lastEventId), this::follow);
+        watcher = KvClient.connect(watchClientOptions);
+        var unused = watcher.watch(WatchOptions.ofPrefix(ITEMS).since(lastEventId), this::onWatchEvent);
     }
 
-    private void follow(WatchEvent event) {
+    private void onWatchEvent(WatchEvent event) {
         switch (event.type()) {
             case PUT -> watched.add(event.key());
             case DELETE, EXPIRE -> watched.remove(event.key());
@@ -78,33 +78,33 @@ public final class MixedLoad implements AutoCloseable {
         }
     }
 
-    private void takeTurn() {
+    private void runIteration() {
         if (!nodes.isEmpty()) {
-            int turn = turns + 1;
-            add(turn);
-            replace(turn);
-            changeItems(turn);
-            assertThat(listed()).as("listed in iteration %d", turn).isEqualTo(items);
-            turns = turn;
+            int iteration = iterations + 1;
+            incrementCounter(iteration);
+            writeConditionally(iteration);
+            changeItems(iteration);
+            assertThat(listItems()).as("listed in iteration %d", iteration).isEqualTo(items);
+            iterations = iteration;
         }
     }
 
-    private void add(int turn) {
+    private void incrementCounter(int iteration) {
         assertThat(call("PATCH", "/kv/counter?add=1", Map.of(), null)
                         .body()
                         .path("value")
                         .asInt())
                 .as("the counter")
-                .isEqualTo(turn);
+                .isEqualTo(iteration);
     }
 
-    private void replace(int turn) {
+    private void writeConditionally(int iteration) {
         Map<String, String> condition = etag == null ? Map.of("If-None-Match", "*") : Map.of("If-Match", etag);
-        etag = call("PUT", "/kv/guarded", condition, "turn " + turn).etag();
+        etag = call("PUT", "/kv/guarded", condition, "turn " + iteration).etag();
     }
 
-    private void changeItems(int turn) {
-        String item = item(turn);
+    private void changeItems(int iteration) {
+        String item = itemKey(iteration);
         call("PUT", "/kv/" + item, Map.of(), "item");
         items.add(item);
         if (items.size() > KEPT_ITEMS) {
@@ -112,61 +112,61 @@ public final class MixedLoad implements AutoCloseable {
         }
     }
 
-    private List<String> listed() {
+    private List<String> listItems() {
         return call("GET", "/kv?prefix=" + ITEMS, Map.of(), null).body().findValuesAsText("key");
     }
 
     /** Sends a request to the next node in round-robin order, without retries, and asserts that it succeeds. */
-    private Answer call(String method, String target, Map<String, String> headers, String valueOrNull) {
+    private Response call(String method, String target, Map<String, String> headers, String valueOrNull) {
         NodeApi node = nodes.get(calls++ % nodes.size());
-        Answer answer = node.call(
+        Response response = node.call(
                 method,
                 target,
                 headers,
                 valueOrNull == null
                         ? null
                         : JsonNodeFactory.instance.objectNode().put("value", valueOrNull),
-                PATIENCE);
-        assertThat(answer.status())
-                .as("%s %s at %s: %s", method, target, node.base(), answer.text())
+                TIMEOUT);
+        assertThat(response.status())
+                .as("%s %s at %s: %s", method, target, node.base(), response.text())
                 .isEqualTo(200);
-        return answer;
+        return response;
     }
 
     /** Routes all further requests to the given nodes. Waits for the requests in flight first. */
-    public void use(List<NodeApi> others) {
-        plain.use(others);
-        load.whilePaused(() -> nodes = others);
+    public void routeTo(List<NodeApi> targets) {
+        steadyClients.routeTo(targets);
+        load.whilePaused(() -> nodes = targets);
     }
 
     /** Waits until a few more requests of each kind have completed and the watch has caught up. Fails if any request has failed. */
     public void awaitProgress() {
-        int wanted = turns + 3;
-        plain.awaitProgress();
-        load.await("iterations", () -> turns >= wanted);
-        String item = item(wanted);
+        int wanted = iterations + 3;
+        steadyClients.awaitProgress();
+        load.await("iterations", () -> iterations >= wanted);
+        String item = itemKey(wanted);
         load.await("the watch", () -> watched.stream().anyMatch(key -> key.compareTo(item) >= 0));
     }
 
-    private static String item(int turn) {
-        return ITEMS + "%06d".formatted(turn);
+    private static String itemKey(int iteration) {
+        return ITEMS + "%06d".formatted(iteration);
     }
 
     /** Stops the load, verifies the written data through the given node, and waits for the watch to converge. */
     public void assertNothingFailedOrLost(NodeApi node) {
         awaitProgress();
-        plain.assertNothingFailedOrLost(node);
-        use(List.of());
+        steadyClients.assertNothingFailedOrLost(node);
+        routeTo(List.of());
         load.assertNothingFailed();
-        assertThat(node.get("guarded").value()).isEqualTo("turn " + turns);
-        await("the watch").atMost(PATIENCE).untilAsserted(() -> assertThat(watched)
+        assertThat(node.get("guarded").value()).isEqualTo("turn " + iterations);
+        await("the watch").atMost(TIMEOUT).untilAsserted(() -> assertThat(watched)
                 .containsExactlyInAnyOrderElementsOf(items));
     }
 
     @Override
     public void close() {
         load.stop();
-        plain.close();
+        steadyClients.close();
         watcher.close();
     }
 }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * {@code REQUIRE_NGINX=1} is set.
  */
 public final class Nginx implements AutoCloseable {
-    private final int port = FreePorts.some(1).get(0);
+    private final int port = FreePorts.allocate(1).get(0);
     private final Process process;
 
     private Nginx(Path parent, String configuration) throws IOException {
@@ -27,15 +27,15 @@ public final class Nginx implements AutoCloseable {
         assumeTrue(installed, "There is no nginx on the PATH");
 
         Path directory = Files.createTempDirectory(parent, "nginx");
-        String ownFiles = Stream.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
+        String localTempPaths = Stream.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
                 .map(name -> name + "_temp_path " + name + ";")
                 .collect(Collectors.joining(" ", "\nhttp { access_log off; ", ""));
         Path file = Files.writeString(
                 directory.resolve("nginx.conf"),
-                configuration.replace("\nhttp {", ownFiles).replace("127.0.0.1:8000;", address() + ";"));
+                configuration.replace("\nhttp {", localTempPaths).replace("127.0.0.1:8000;", address() + ";"));
         Path log = directory.resolve("nginx.log");
-        String alone = "daemon off; master_process off; pid nginx.pid; error_log stderr;";
-        process = new ProcessBuilder("nginx", "-p", directory + "/", "-c", file.toString(), "-g", alone)
+        String foregroundDirectives = "daemon off; master_process off; pid nginx.pid; error_log stderr;";
+        process = new ProcessBuilder("nginx", "-p", directory + "/", "-c", file.toString(), "-g", foregroundDirectives)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
@@ -47,7 +47,8 @@ public final class Nginx implements AutoCloseable {
     }
 
     /** Starts nginx with {@code deploy/nginx.conf} in front of three upstreams, each given as {@code host:port}. */
-    public static Nginx deployed(Path directory, String first, String second, String third) throws IOException {
+    public static Nginx withShippedConfig(Path directory, String first, String second, String third)
+            throws IOException {
         return new Nginx(
                 directory,
                 Files.readString(Path.of("deploy/nginx.conf"))
@@ -57,7 +58,7 @@ public final class Nginx implements AutoCloseable {
     }
 
     /** Starts nginx with its default settings, and the given directives in {@code location /}. */
-    public static Nginx with(Path directory, String directives) throws IOException {
+    public static Nginx withDirectives(Path directory, String directives) throws IOException {
         return new Nginx(
                 directory, "events {}\nhttp { server { listen 127.0.0.1:8000; location / { " + directives + " } } }");
     }

@@ -21,28 +21,28 @@ import javax.net.ssl.SSLContext;
 
 /**
  * A black-box client for one running node, which uses plain HTTP and none of Kvorum's client code. Calls block. A network error or a
- * timeout is not thrown, but returned as a pseudo status of {@link Answer}. Thread-safe.
+ * timeout is not thrown, but returned as a pseudo status of {@link Response}. Thread-safe.
  *
  * @param token the bearer token for every request, or null to send none
  */
 public record NodeApi(URI base, WebClient http, String token) {
     private static final ObjectMapper JSON = new ObjectMapper();
     /** Much longer than any of the node's own deadlines, so reaching it indicates a bug. */
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(20);
 
     /**
      * An HTTP response, or the reason why there was none.
      *
-     * @param status the HTTP status; or {@link #NOT_SENT} if connecting failed, {@link #BROKEN} if the connection broke before the
-     *     response, and {@link #LATE} if the request timed out
+     * @param status the HTTP status; or {@link #NOT_SENT} if connecting failed, {@link #CONNECTION_LOST} if the connection broke before the
+     *     response, and {@link #TIMED_OUT} if the request timed out
      * @param text the raw body, which may be empty
      * @param body the parsed body, or a missing node if it is not JSON
      * @param etag the raw ETag header, or null if it is absent
      */
-    public record Answer(int status, String text, JsonNode body, String etag) {
+    public record Response(int status, String text, JsonNode body, String etag) {
         public static final int NOT_SENT = 0;
-        public static final int BROKEN = 1;
-        public static final int LATE = 2;
+        public static final int CONNECTION_LOST = 1;
+        public static final int TIMED_OUT = 2;
 
         /** Returns the value in a 200 response, or null if the response has none. */
         public String value() {
@@ -65,59 +65,59 @@ public record NodeApi(URI base, WebClient http, String token) {
     }
 
     /** Returns a client that reaches the same node as {@code localhost} over TLS, with its own connection pool. */
-    public NodeApi overTls(SSLContext trust) {
-        return new NodeApi(URI.create("https://localhost:" + base.getPort()), WebClients.overTls(trust), token);
+    public NodeApi overTls(SSLContext sslContext) {
+        return new NodeApi(URI.create("https://localhost:" + base.getPort()), WebClients.overTls(sslContext), token);
     }
 
-    public NodeApi withToken(String another) {
-        return new NodeApi(base, http, another);
+    public NodeApi withToken(String newToken) {
+        return new NodeApi(base, http, newToken);
     }
 
     public static NodeApi onLoopback(int port) {
         return new NodeApi(URI.create("http://127.0.0.1:" + port));
     }
 
-    public Answer put(String key, String value) {
+    public Response put(String key, String value) {
         return put(key, value, "");
     }
 
     /** Sends a PUT with a query string, such as {@code ?w=1}. */
-    public Answer put(String key, String value, String query) {
-        return call("PUT", "/kv/" + encode(key) + query, JSON.createObjectNode().put("value", value), PATIENCE);
+    public Response put(String key, String value, String query) {
+        return call("PUT", "/kv/" + encode(key) + query, JSON.createObjectNode().put("value", value), DEFAULT_TIMEOUT);
     }
 
-    public Answer get(String key) {
+    public Response get(String key) {
         return get(key, "");
     }
 
-    public Answer get(String key, String query) {
-        return ask("/kv/" + encode(key) + query);
+    public Response get(String key, String query) {
+        return getPath("/kv/" + encode(key) + query);
     }
 
-    public Answer delete(String key) {
-        return send(request("DELETE", "/kv/" + encode(key)), null, PATIENCE);
+    public Response delete(String key) {
+        return send(request("DELETE", "/kv/" + encode(key)), null, DEFAULT_TIMEOUT);
     }
 
     /** Fetches the node's local record of the key, without involving other replicas. */
-    public Answer fetch(String key) {
+    public Response fetch(String key) {
         return send(
                 request("GET", "/internal/fetch/" + encode(key)).putHeader("X-Kvorum-Cluster", "kvorum"),
                 null,
-                PATIENCE);
+                DEFAULT_TIMEOUT);
     }
 
     /** Returns the value of the first sibling in the node's local record, or null for a tombstone or a missing key. */
-    public String held(String key) {
+    public String localValue(String key) {
         return fetch(key).body().path("siblings").path(0).path("value").textValue();
     }
 
-    public Answer health() {
-        return ask("/health");
+    public Response health() {
+        return getPath("/health");
     }
 
     /** Sends a GET for an arbitrary path. */
-    public Answer ask(String path) {
-        return send(request("GET", path), null, PATIENCE);
+    public Response getPath(String path) {
+        return send(request("GET", path), null, DEFAULT_TIMEOUT);
     }
 
     /** Whether the node reports exactly this many members as reachable, including itself. */
@@ -126,7 +126,7 @@ public record NodeApi(URI base, WebClient http, String token) {
     }
 
     public boolean isReady() {
-        return ask("/health/ready").status() == 200;
+        return getPath("/health/ready").status() == 200;
     }
 
     /**
@@ -134,16 +134,16 @@ public record NodeApi(URI base, WebClient http, String token) {
      *
      * @param json the body, or null for none
      */
-    public Answer call(String method, String pathAndQuery, JsonNode json, Duration patience) {
-        return call(method, pathAndQuery, Map.of(), json, patience);
+    public Response call(String method, String pathAndQuery, JsonNode json, Duration timeout) {
+        return call(method, pathAndQuery, Map.of(), json, timeout);
     }
 
     /** Sends an arbitrary request with additional headers. */
-    public Answer call(
-            String method, String pathAndQuery, Map<String, String> headers, JsonNode json, Duration patience) {
+    public Response call(
+            String method, String pathAndQuery, Map<String, String> headers, JsonNode json, Duration timeout) {
         HttpRequest<Buffer> request = request(method, pathAndQuery).putHeader("Content-Type", "application/json");
         headers.forEach(request::putHeader);
-        return send(request, json == null ? "" : json.toString(), patience);
+        return send(request, json == null ? "" : json.toString(), timeout);
     }
 
     private HttpRequest<Buffer> request(String method, String pathAndQuery) {
@@ -151,22 +151,22 @@ public record NodeApi(URI base, WebClient http, String token) {
         return token == null ? request : request.bearerTokenAuthentication(token);
     }
 
-    private static Answer send(HttpRequest<Buffer> request, String body, Duration patience) {
+    private static Response send(HttpRequest<Buffer> request, String body, Duration timeout) {
         try {
-            HttpResponse<Buffer> response = WebClients.send(request, body, patience);
+            HttpResponse<Buffer> response = WebClients.send(request, body, timeout);
             String text = WebClients.text(response);
-            return new Answer(response.statusCode(), text, parse(text), response.getHeader("ETag"));
+            return new Response(response.statusCode(), text, parse(text), response.getHeader("ETag"));
         } catch (ConnectException | NoRouteToHostException e) {
-            return none(Answer.NOT_SENT);
+            return noResponse(Response.NOT_SENT);
         } catch (SocketTimeoutException e) {
-            return none(Answer.LATE);
+            return noResponse(Response.TIMED_OUT);
         } catch (IOException e) {
-            return none(Answer.BROKEN);
+            return noResponse(Response.CONNECTION_LOST);
         }
     }
 
-    private static Answer none(int status) {
-        return new Answer(status, "", MissingNode.getInstance(), null);
+    private static Response noResponse(int status) {
+        return new Response(status, "", MissingNode.getInstance(), null);
     }
 
     private static JsonNode parse(String body) {

@@ -26,7 +26,7 @@ public final class OneNode implements BeforeAllCallback, AfterAllCallback {
     @Override
     public void beforeAll(ExtensionContext context) {
         nodes = new TestNodes(directory.get()).withLongTimeouts();
-        nodes.startUnmet(ID);
+        nodes.startWithoutAwaitingPeers(ID);
         client = KvClient.http(vertx(), options());
     }
 

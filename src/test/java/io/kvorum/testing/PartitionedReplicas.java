@@ -25,8 +25,8 @@ import java.util.function.Supplier;
  * fails at its deadline with an unknown outcome.
  */
 final class PartitionedReplicas implements Replicas {
-    private static final long WIRE_MILLIS = 1;
-    private static final long DISK_MILLIS = 1;
+    private static final long NETWORK_DELAY_MILLIS = 1;
+    private static final long FSYNC_MILLIS = 1;
 
     private final String self;
     private final SimulatedCluster cluster;
@@ -48,7 +48,7 @@ final class PartitionedReplicas implements Replicas {
             try {
                 Record record = cluster.store(self).write(request);
                 Promise<Void> durable = Promise.promise();
-                time.scheduler().after(DISK_MILLIS, durable::complete);
+                time.scheduler().after(FSYNC_MILLIS, durable::complete);
                 minted.complete(new Minted(record, record.versioned().maxTimestamp(), durable.future()));
             } catch (KvorumException refused) {
                 minted.fail(refused);
@@ -62,13 +62,13 @@ final class PartitionedReplicas implements Replicas {
         return call(node, deadlineNanos, () -> {
             Promise<Void> durable = Promise.promise();
             cluster.store(node).merge(record);
-            time.scheduler().after(DISK_MILLIS, durable::complete);
+            time.scheduler().after(FSYNC_MILLIS, durable::complete);
             return durable.future();
         });
     }
 
     @Override
-    public Future<Record> fetch(String node, String key, Held held, long deadlineNanos) {
+    public Future<Record> fetch(String node, String key, DigestedRecord held, long deadlineNanos) {
         return call(
                 node,
                 deadlineNanos,
@@ -87,7 +87,9 @@ final class PartitionedReplicas implements Replicas {
 
     @Override
     public Future<WriteAnswer> forward(String node, WriteRequest request) {
-        WriteRequest forwarded = Requests.write(request.key(), request.value(), request.options(), request.deadlineNanos(), true).withAttributes(request.attributes());
+        WriteRequest forwarded = Requests.write(
+                        request.key(), request.value(), request.options(), request.deadlineNanos(), true)
+                .withAttributes(request.attributes());
         return call(
                 node, request.deadlineNanos(), () -> cluster.coordinator(node).write(forwarded));
     }
@@ -102,11 +104,11 @@ final class PartitionedReplicas implements Replicas {
 
     /** Stands in for background pings, which notice that a peer has recovered before the next request needs it. */
     private void heartbeat(String node) {
-        boolean back = !cluster.firewall().isDown(node)
+        boolean isResponsive = !cluster.firewall().isDown(node)
                 && !cluster.firewall().isPaused(node)
-                && !cluster.firewall().isMute(node)
+                && !cluster.firewall().isMuted(node)
                 && !cluster.firewall().separates(self, node);
-        if (!health(node).reachable() && back) {
+        if (!health(node).reachable() && isResponsive) {
             health(node).succeeded(time.clock().nanoTime());
         }
     }
@@ -116,48 +118,51 @@ final class PartitionedReplicas implements Replicas {
     }
 
     private <T> Future<T> call(String node, long deadlineNanos, Supplier<Future<T>> work) {
-        Promise<T> answer = Promise.promise();
+        Promise<T> response = Promise.promise();
         if (node.equals(self)) {
-            time.scheduler().after(0, () -> perform(work).onComplete(answer));
-            return answer.future();
+            time.scheduler().after(0, () -> perform(work).onComplete(response));
+            return response.future();
         }
-        if (!health(node).allowsCall(time.clock().nanoTime())) {
+        if (!health(node).tryAdmitCall(time.clock().nanoTime())) {
             return Future.failedFuture(new KvorumException(FailureCode.UNAVAILABLE, node + " is known to be down"));
         }
         long millis = Math.max(0, (deadlineNanos - time.clock().nanoTime()) / 1_000_000);
-        Scheduler.Cancellable deadline = time.scheduler().after(millis, () -> answer.tryFail(lost(node)));
-        time.scheduler().after(WIRE_MILLIS + cluster.firewall().delayMillis(node), () -> arrive(node, work, answer));
-        return answer.future().onComplete(done -> {
+        Scheduler.Cancellable deadline = time.scheduler().after(millis, () -> response.tryFail(timeoutFailure(node)));
+        time.scheduler()
+                .after(
+                        NETWORK_DELAY_MILLIS + cluster.firewall().delayMillis(node),
+                        () -> deliverRequest(node, work, response));
+        return response.future().onComplete(result -> {
             deadline.cancel();
-            tell(node, done);
+            updateHealth(node, result);
         });
     }
 
-    private static KvorumException lost(String node) {
+    private static KvorumException timeoutFailure(String node) {
         return new KvorumException(FailureCode.OUTCOME_UNKNOWN, node + " did not answer");
     }
 
-    private <T> void arrive(String node, Supplier<Future<T>> work, Promise<T> answer) {
+    private <T> void deliverRequest(String node, Supplier<Future<T>> work, Promise<T> response) {
         if (cluster.firewall().isDown(node) || cluster.firewall().isDown(self)) {
-            answer.tryFail(new KvorumException(FailureCode.UNAVAILABLE, node + " refused the connection"));
+            response.tryFail(new KvorumException(FailureCode.UNAVAILABLE, node + " refused the connection"));
         } else if (!cluster.firewall().separates(self, node)) {
-            cluster.firewall().enter(node, () -> perform(work)
-                    .onComplete(done -> time.scheduler().after(WIRE_MILLIS, () -> comeBack(node, done, answer))));
+            cluster.firewall().deliver(node, () -> perform(work).onComplete(result -> time.scheduler()
+                    .after(NETWORK_DELAY_MILLIS, () -> deliverResponse(node, result, response))));
         }
     }
 
-    private <T> void comeBack(String node, AsyncResult<T> done, Promise<T> answer) {
-        boolean lost = cluster.firewall().isMute(node)
+    private <T> void deliverResponse(String node, AsyncResult<T> result, Promise<T> response) {
+        boolean isDropped = cluster.firewall().isMuted(node)
                 || cluster.firewall().isDown(node)
                 || cluster.firewall().isDown(self)
                 || cluster.firewall().separates(self, node);
-        if (lost) {
+        if (isDropped) {
             return;
         }
-        if (done.succeeded()) {
-            answer.tryComplete(done.result());
+        if (result.succeeded()) {
+            response.tryComplete(result.result());
         } else {
-            answer.tryFail(done.cause());
+            response.tryFail(result.cause());
         }
     }
 
@@ -169,10 +174,10 @@ final class PartitionedReplicas implements Replicas {
         }
     }
 
-    private void tell(String node, AsyncResult<?> done) {
-        boolean absent = done.cause() instanceof KvorumException known
+    private void updateHealth(String node, AsyncResult<?> result) {
+        boolean isUnreachable = result.cause() instanceof KvorumException known
                 && (known.code() == FailureCode.UNAVAILABLE || known.code() == FailureCode.OUTCOME_UNKNOWN);
-        if (absent) {
+        if (isUnreachable) {
             health(node).failed(time.clock().nanoTime());
         } else {
             health(node).succeeded(time.clock().nanoTime());

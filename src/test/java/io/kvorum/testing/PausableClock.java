@@ -31,8 +31,8 @@ public final class PausableClock implements Clock {
     }
 
     public synchronized void resume() {
-        long shown = nanoTime();
-        lagNanos = System.nanoTime() - shown;
+        long nowNanos = nanoTime();
+        lagNanos = System.nanoTime() - nowNanos;
         isPaused = false;
     }
 

@@ -16,14 +16,14 @@ import java.util.function.BooleanSupplier;
  * pair.
  */
 public final class PowerLosses {
-    private static final int EXHAUSTIVE = Coverage.deeper(1 << 6, 1 << 12);
-    private static final int SAMPLES = Coverage.deeper(16, 64);
+    private static final int MAX_EXHAUSTIVE_SUBSETS = Coverage.byDepth(1 << 6, 1 << 12);
+    private static final int SAMPLES = Coverage.byDepth(16, 64);
 
     private final FaultyDisk disk;
     private final Random random;
     private final Coverage coverage;
     private final Set<Image> seen = new HashSet<>();
-    private final List<FaultyDisk> images = new ArrayList<>();
+    private final List<FaultyDisk> states = new ArrayList<>();
 
     /** A disk's contents as a value, to deduplicate subsets that produce the same state. */
     private record Image(List<String> names, List<ByteBuffer> contents) {
@@ -48,22 +48,22 @@ public final class PowerLosses {
      */
     public static List<FaultyDisk> of(FaultyDisk disk, Random random, Coverage coverage) {
         PowerLosses losses = new PowerLosses(disk, random, coverage);
-        if (losses.subsets() <= EXHAUSTIVE) {
+        if (losses.countSubsets() <= MAX_EXHAUSTIVE_SUBSETS) {
             coverage.count("crash points with every subset");
-            losses.all();
+            losses.enumerateAll();
         } else {
             coverage.count("crash points with a sample of the subsets");
             losses.sample();
         }
-        coverage.add("different disks after a power loss", losses.images.size());
-        return losses.images;
+        coverage.add("different disks after a power loss", losses.states.size());
+        return losses.states;
     }
 
-    private void take(BooleanSupplier survives) {
-        FaultyDisk left = disk.afterPowerLoss(survives);
+    private void addState(BooleanSupplier survives) {
+        FaultyDisk state = disk.afterPowerLoss(survives);
         coverage.count("subsets of the unsynced");
-        if (seen.add(Image.of(left))) {
-            images.add(left);
+        if (seen.add(Image.of(state))) {
+            states.add(state);
         }
     }
 
@@ -71,65 +71,65 @@ public final class PowerLosses {
      * Counts the subsets, but stops just above the limit. There is no formula, because a file's changes matter only if its name
      * survives.
      */
-    private int subsets() {
+    private int countSubsets() {
         Choices choices = new Choices();
         int subsets = 0;
         do {
             disk.afterPowerLoss(choices);
             subsets++;
-        } while (subsets <= EXHAUSTIVE && choices.next());
+        } while (subsets <= MAX_EXHAUSTIVE_SUBSETS && choices.next());
         return subsets;
     }
 
-    private void all() {
+    private void enumerateAll() {
         Choices choices = new Choices();
         do {
-            take(choices);
+            addState(choices);
         } while (choices.next());
     }
 
     private void sample() {
-        for (boolean exception : new boolean[] {true, false}) {
-            int pieces = pieces(!exception);
-            take(() -> !exception);
-            for (int one = 0; one < pieces; one++) {
-                for (int other = one; other < Coverage.deeper(one + 1, pieces); other++) {
-                    take(new Exceptions(exception, one, other));
+        for (boolean selectedSurvive : new boolean[] {true, false}) {
+            int changes = countChanges(!selectedSurvive);
+            addState(() -> !selectedSurvive);
+            for (int first = 0; first < changes; first++) {
+                for (int second = first; second < Coverage.byDepth(first + 1, changes); second++) {
+                    addState(new SelectedChanges(selectedSurvive, first, second));
                 }
             }
         }
         for (int i = 0; i < SAMPLES; i++) {
-            double likelihood = random.nextDouble();
-            take(() -> random.nextDouble() < likelihood);
+            double survivalProbability = random.nextDouble();
+            addState(() -> random.nextDouble() < survivalProbability);
         }
     }
 
-    private int pieces(boolean survives) {
-        int[] pieces = new int[1];
+    private int countChanges(boolean survives) {
+        int[] changes = new int[1];
         disk.afterPowerLoss(() -> {
-            pieces[0]++;
+            changes[0]++;
             return survives;
         });
-        return pieces[0];
+        return changes[0];
     }
 
     /** Returns the given value for the changes at two indexes, which may be equal, and the opposite for all others. */
-    private static final class Exceptions implements BooleanSupplier {
-        private final boolean exception;
-        private final int one;
-        private final int other;
-        private int asked;
+    private static final class SelectedChanges implements BooleanSupplier {
+        private final boolean selectedSurvive;
+        private final int first;
+        private final int second;
+        private int nextIndex;
 
-        Exceptions(boolean exception, int one, int other) {
-            this.exception = exception;
-            this.one = one;
-            this.other = other;
+        SelectedChanges(boolean selectedSurvive, int first, int second) {
+            this.selectedSurvive = selectedSurvive;
+            this.first = first;
+            this.second = second;
         }
 
         @Override
         public boolean getAsBoolean() {
-            int piece = asked++;
-            return (piece == one || piece == other) == exception;
+            int index = nextIndex++;
+            return (index == first || index == second) == selectedSurvive;
         }
     }
 }

@@ -21,7 +21,7 @@ public final class Program {
     }
 
     /** Whether this JVM ignores SIGHUP, as it does under {@code nohup}. Child processes inherit that. */
-    public static boolean ignoresHangUps() {
+    public static boolean ignoresSighup() {
         try (Stream<String> status = Files.lines(Path.of("/proc/self/status"))) {
             return status.filter(line -> line.startsWith("SigIgn:"))
                     .map(line -> line.substring("SigIgn:".length()).strip())
@@ -32,13 +32,13 @@ public final class Program {
     }
 
     /** A program's exit status, and its combined standard output and standard error. */
-    public record Ended(int status, String output) {}
+    public record Result(int status, String output) {}
 
     /** Runs a program and waits for it to exit. */
-    public static Ended run(String... command) throws IOException, InterruptedException {
+    public static Result run(String... command) throws IOException, InterruptedException {
         Process process =
                 new ProcessBuilder(List.of(command)).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Ended(process.waitFor(), output);
+        return new Result(process.waitFor(), output);
     }
 }

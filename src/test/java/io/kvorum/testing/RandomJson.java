@@ -7,7 +7,7 @@ import java.util.Random;
 public final class RandomJson {
     private static final List<String> NUMBERS = List.of(
             "0", "-0", "1.0", "1.10", "1e400", "-1E-400", "12345678901234567890", "0.1234567890123456789", "7", "1E+2");
-    private static final List<String> TEXTS = List.of(
+    private static final List<String> STRING_FRAGMENTS = List.of(
             "",
             "a",
             "value",
@@ -23,7 +23,7 @@ public final class RandomJson {
             "]}",
             "a b");
     private static final List<String> SPACES = List.of("", "", "", "", " ", "\n", "\r\n  ", "\t");
-    private static final int DEEPEST = 5;
+    private static final int MAX_DEPTH = 5;
 
     private final Random random;
     private final StringBuilder json = new StringBuilder();
@@ -34,47 +34,50 @@ public final class RandomJson {
 
     /** Returns a random JSON value of any type except string, without surrounding whitespace. */
     public static String document(Random random) {
-        RandomJson some = new RandomJson(random);
-        some.value(0, random.nextInt(5));
-        return some.json.toString();
+        RandomJson generator = new RandomJson(random);
+        generator.appendValue(0, random.nextInt(5));
+        return generator.json.toString();
     }
 
     /** Returns random whitespace, which may be empty. */
-    public static String space(Random random) {
-        return some(random, SPACES);
+    public static String whitespace(Random random) {
+        return pick(random, SPACES);
     }
 
-    private static String some(Random random, List<String> choices) {
+    private static String pick(Random random, List<String> choices) {
         return choices.get(random.nextInt(choices.size()));
     }
 
-    private void value(int depth, int kind) {
+    private void appendValue(int depth, int kind) {
         switch (kind) {
-            case 0 -> group('{', '}', depth);
-            case 1 -> group('[', ']', depth);
-            case 2 -> json.append(some(random, NUMBERS));
+            case 0 -> appendContainer('{', '}', depth);
+            case 1 -> appendContainer('[', ']', depth);
+            case 2 -> json.append(pick(random, NUMBERS));
             case 3 -> json.append(random.nextBoolean());
             case 4 -> json.append("null");
-            default -> text();
+            default -> appendString();
         }
     }
 
-    private void text() {
-        json.append('"').append(some(random, TEXTS)).append(some(random, TEXTS)).append('"');
+    private void appendString() {
+        json.append('"')
+                .append(pick(random, STRING_FRAGMENTS))
+                .append(pick(random, STRING_FRAGMENTS))
+                .append('"');
     }
 
-    private void group(char begin, char end, int depth) {
+    private void appendContainer(char begin, char end, int depth) {
         json.append(begin);
-        int members = depth == DEEPEST ? 0 : random.nextInt(4);
+        int members = depth == MAX_DEPTH ? 0 : random.nextInt(4);
         for (int i = 0; i < members; i++) {
-            json.append(i == 0 ? "" : ",").append(space(random));
+            json.append(i == 0 ? "" : ",").append(whitespace(random));
             if (begin == '{') {
-                text();
-                json.append(space(random)).append(':').append(space(random));
+                appendString();
+                json.append(whitespace(random)).append(':').append(whitespace(random));
             }
-            value(depth + 1, random.nextInt(7));
-            json.append(space(random));
+            appendValue(depth + 1, random.nextInt(7));
+            json.append(whitespace(random));
         }
-        json.append(members == 0 ? space(random) : "").append(end);
+        json.append(members == 0 ? whitespace(random) : "").append(end);
     }
 }

@@ -29,11 +29,14 @@ public final class RawHttp implements AutoCloseable {
         this(port, SocketFactory.getDefault(), null);
     }
 
-    /** @param from the loopback address to connect from, or null for any */
-    public RawHttp(int port, SocketFactory sockets, String from) {
+    /** @param localAddress the loopback address to connect from, or null for any */
+    public RawHttp(int port, SocketFactory sockets, String localAddress) {
         try {
             socket = sockets.createSocket(
-                    InetAddress.getLoopbackAddress(), port, from == null ? null : InetAddress.getByName(from), 0);
+                    InetAddress.getLoopbackAddress(),
+                    port,
+                    localAddress == null ? null : InetAddress.getByName(localAddress),
+                    0);
             socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.setTcpNoDelay(true);
             in = new java.io.BufferedInputStream(socket.getInputStream());
@@ -45,10 +48,10 @@ public final class RawHttp implements AutoCloseable {
     /**
      * An HTTP response. Header names are in lower case.
      *
-     * @param whole false if a chunked body was truncated, or if only the head was read
+     * @param isComplete false if a chunked body was truncated, or if only the head was read
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    public record Answer(int status, Map<String, String> headers, byte[] body, boolean whole) {
+    public record Response(int status, Map<String, String> headers, byte[] body, boolean isComplete) {
         public String text() {
             return new String(body, UTF_8);
         }
@@ -63,7 +66,7 @@ public final class RawHttp implements AutoCloseable {
     }
 
     /** Sends one request on a new connection, and reads the response. The target is not encoded or normalized. */
-    public static Answer send(int port, String method, String target, byte[] body, String... headers) {
+    public static Response send(int port, String method, String target, byte[] body, String... headers) {
         try (RawHttp http = new RawHttp(port)) {
             http.write(request(method, target, body, headers));
             return http.read(method.equals("HEAD"));
@@ -103,73 +106,75 @@ public final class RawHttp implements AutoCloseable {
         }
     }
 
-    public Answer read() {
+    public Response read() {
         return read(false);
     }
 
     /**
      * Reads the next response.
      *
-     * @param head true if the response has no body despite its Content-Length, as after a HEAD request
+     * @param headOnly true if the response has no body despite its Content-Length, as after a HEAD request
      */
-    public Answer read(boolean head) {
-        Answer begun = readHead();
-        if (head) {
-            return begun;
+    public Response read(boolean headOnly) {
+        Response responseHead = readHead();
+        if (headOnly) {
+            return responseHead;
         }
-        boolean chunked = "chunked".equals(begun.header("Transfer-Encoding"));
-        return chunked ? readChunks(begun) : new Answer(begun.status(), begun.headers(), readLength(begun), true);
+        boolean chunked = "chunked".equals(responseHead.header("Transfer-Encoding"));
+        return chunked
+                ? readChunks(responseHead)
+                : new Response(responseHead.status(), responseHead.headers(), readFixedLengthBody(responseHead), true);
     }
 
     /** Reads the status line and headers of the next response, and leaves its body unread. */
-    public Answer readHead() {
+    public Response readHead() {
         try {
-            String status = line();
+            String status = readLine();
             Map<String, String> headers = new TreeMap<>();
-            for (String line = line(); !line.isEmpty(); line = line()) {
+            for (String line = readLine(); !line.isEmpty(); line = readLine()) {
                 int colon = line.indexOf(':');
                 headers.put(
                         line.substring(0, colon).toLowerCase(Locale.ROOT),
                         line.substring(colon + 1).strip());
             }
-            return new Answer(Integer.parseInt(status.split(" ", -1)[1]), headers, new byte[0], false);
+            return new Response(Integer.parseInt(status.split(" ", -1)[1]), headers, new byte[0], false);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private byte[] readLength(Answer begun) {
+    private byte[] readFixedLengthBody(Response responseHead) {
         try {
-            return in.readNBytes(Integer.parseInt(begun.headers().getOrDefault("content-length", "0")));
+            return in.readNBytes(Integer.parseInt(responseHead.headers().getOrDefault("content-length", "0")));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private Answer readChunks(Answer begun) {
+    private Response readChunks(Response responseHead) {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         try {
             for (byte[] chunk = readChunk(); chunk.length > 0; chunk = readChunk()) {
                 body.writeBytes(chunk);
             }
-            return new Answer(begun.status(), begun.headers(), body.toByteArray(), true);
-        } catch (UncheckedIOException brokenOff) {
-            return new Answer(begun.status(), begun.headers(), body.toByteArray(), false);
+            return new Response(responseHead.status(), responseHead.headers(), body.toByteArray(), true);
+        } catch (UncheckedIOException truncated) {
+            return new Response(responseHead.status(), responseHead.headers(), body.toByteArray(), false);
         }
     }
 
     /** Reads the next chunk of a chunked body. The final chunk is empty. */
     public byte[] readChunk() {
         try {
-            byte[] chunk = in.readNBytes(Integer.parseInt(line(), 16));
-            line();
+            byte[] chunk = in.readNBytes(Integer.parseInt(readLine(), 16));
+            readLine();
             return chunk;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private String line() throws IOException {
+    private String readLine() throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         for (int b = in.read(); b != '\n'; b = in.read()) {
             if (b < 0) {

@@ -11,16 +11,16 @@ import java.util.function.Supplier;
 /** A fake of {@link Tasks} that records the progress that background tasks report. */
 public final class RecordedTasks implements Tasks {
     /** All tasks, in the order in which they began. */
-    public final List<Recorded> all = new ArrayList<>();
+    public final List<RecordedTask> all = new ArrayList<>();
     /** Supplies the future that a task awaits after each step. Replace it to throttle or pause the tasks. */
     public Supplier<Future<Void>> permit = Future::succeededFuture;
 
     /** The reports of one task. */
-    public final class Recorded implements Task {
+    public final class RecordedTask implements Task {
         public final TaskKind kind;
 
         /** The progress reported at each step, as a fraction of the whole task. */
-        public final List<Double> shares = new ArrayList<>();
+        public final List<Double> progress = new ArrayList<>();
 
         /** The total of the bytes reported. */
         public long bytes;
@@ -28,13 +28,13 @@ public final class RecordedTasks implements Tasks {
         public int failures;
         public boolean hasEnded;
 
-        Recorded(TaskKind kind) {
+        RecordedTask(TaskKind kind) {
             this.kind = kind;
         }
 
         @Override
         public Future<Void> advanced(double share, long moreBytes) {
-            shares.add(share);
+            progress.add(share);
             bytes += moreBytes;
             return permit.get();
         }
@@ -52,7 +52,7 @@ public final class RecordedTasks implements Tasks {
 
     @Override
     public Task begin(TaskKind kind) {
-        Recorded task = new Recorded(kind);
+        RecordedTask task = new RecordedTask(kind);
         all.add(task);
         return task;
     }

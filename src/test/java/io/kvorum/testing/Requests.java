@@ -29,9 +29,9 @@ public final class Requests {
         WriteRequest request;
         if (value != null) {
             request = WriteRequest.put(key, value, options, deadlineNanos);
-        } else if (options.says(RequestFields.ADD)
-                || options.says(RequestFields.TTL)
-                || options.says(RequestFields.EXPIRES)) {
+        } else if (options.contains(RequestFields.ADD)
+                || options.contains(RequestFields.TTL)
+                || options.contains(RequestFields.EXPIRES)) {
             request = WriteRequest.patch(key, options, deadlineNanos);
         } else {
             request = WriteRequest.delete(key, options, deadlineNanos);

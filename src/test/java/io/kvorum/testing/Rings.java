@@ -11,7 +11,7 @@ import java.util.List;
 /** Builds rings and layouts from plain node ids. */
 public final class Rings {
     /** The default quorums: N=3, W=2 and R=2. */
-    public static final QuorumSpec USUAL = QuorumSpec.majoritiesOf(3);
+    public static final QuorumSpec DEFAULT_QUORUM = QuorumSpec.majoritiesOf(3);
 
     private Rings() {}
 

@@ -49,7 +49,7 @@ import java.util.regex.Pattern;
  * asked=3 strict=false}.
  */
 public final class Scenario {
-    private static final Pattern WORDS = Pattern.compile("\\s+");
+    private static final Pattern WHITESPACE = Pattern.compile("\\s+");
 
     /** The real key behind each alias that a {@code key} command has defined. */
     private final Map<String, String> keys = new TreeMap<>();
@@ -64,7 +64,7 @@ public final class Scenario {
         static Command of(String text) {
             List<String> words = new ArrayList<>();
             Map<String, String> options = new LinkedHashMap<>();
-            for (String token : WORDS.split(text.strip(), -1)) {
+            for (String token : WHITESPACE.split(text.strip(), -1)) {
                 int equals = token.indexOf('=');
                 if (equals > 0) {
                     options.put(token.substring(0, equals), token.substring(equals + 1));
@@ -96,27 +96,27 @@ public final class Scenario {
      * @param name the script's name, for failure messages
      * @throws AssertionError if a line fails or its output is not the expected one
      */
-    public static void play(String name, List<String> lines) {
+    public static void runScript(String name, List<String> lines) {
         Scenario scenario = new Scenario();
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i).replaceFirst("#.*", "").strip();
             if (!line.isEmpty()) {
-                scenario.playLine(name + ":" + (i + 1), line);
+                scenario.runLine(name + ":" + (i + 1), line);
             }
         }
     }
 
-    private void playLine(String where, String line) {
+    private void runLine(String location, String line) {
         int arrow = line.indexOf("->");
         String expected = arrow < 0 ? "" : line.substring(arrow + 2).strip();
-        String found;
+        String actual;
         try {
-            found = run(Command.of(arrow < 0 ? line : line.substring(0, arrow)), expected);
+            actual = run(Command.of(arrow < 0 ? line : line.substring(0, arrow)), expected);
         } catch (RuntimeException e) {
-            throw new AssertionError(where + ": \"" + line + "\" could not be run: " + e, e);
+            throw new AssertionError(location + ": \"" + line + "\" could not be run: " + e, e);
         }
-        if (!found.equals(expected)) {
-            throw new AssertionError(where + ": \"" + line + "\" found \"" + found + "\"");
+        if (!actual.equals(expected)) {
+            throw new AssertionError(location + ": \"" + line + "\" found \"" + actual + "\"");
         }
     }
 
@@ -132,16 +132,16 @@ public final class Scenario {
                 return read(command, expected);
             }
             case "replica" -> {
-                Record held = cluster.store(command.word(1)).get(key(command.word(2)));
-                return held == null ? "nothing" : shown(held.versioned());
+                Record stored = cluster.store(command.word(1)).get(key(command.word(2)));
+                return stored == null ? "nothing" : format(stored.versioned());
             }
             case "waiting" -> {
-                return Integer.toString(cluster.waiting(command.after("at"), command.after("for")));
+                return Integer.toString(cluster.pendingHints(command.after("at"), command.after("for")));
             }
             case "count" -> {
                 return Long.toString(cluster.events().count(command.word(1) + " " + command.word(2)));
             }
-            case "agree" -> requireAgreement(key(command.word(1)));
+            case "agree" -> requireConvergence(key(command.word(1)));
             default -> arrange(command);
         }
         return "";
@@ -150,18 +150,18 @@ public final class Scenario {
     private void arrange(Command command) {
         switch (command.word(0)) {
             case "cluster" -> cluster = clusterOf(command);
-            case "key" -> keys.put(command.word(1), Keys.heldBy(cluster.ring(), names(command, 3)));
+            case "key" -> keys.put(command.word(1), Keys.withReplicas(cluster.ring(), names(command, 3)));
             case "down" -> cluster.firewall().down(command.word(1));
             case "up" -> cluster.firewall().up(command.word(1));
             case "pause" -> cluster.firewall().pause(command.word(1));
             case "resume" -> cluster.firewall().resume(command.word(1));
             case "mute" -> cluster.firewall().mute(command.word(1));
             case "restart" -> cluster.restart(command.word(1));
-            case "cut" -> cut(command);
+            case "cut" -> partition(command);
             case "heal" -> cluster.firewall().heal();
-            case "full" -> cluster.store(command.word(1)).full(true);
-            case "free" -> cluster.store(command.word(1)).full(false);
-            case "skew" -> cluster.store(command.word(1)).skew(millis(command.word(2)));
+            case "full" -> cluster.store(command.word(1)).setDiskFull(true);
+            case "free" -> cluster.store(command.word(1)).setDiskFull(false);
+            case "skew" -> cluster.store(command.word(1)).setClockOffset(millis(command.word(2)));
             case "advance" -> cluster.time().advance(millis(command.word(1)));
             default -> throw new IllegalArgumentException("no such command");
         }
@@ -187,10 +187,10 @@ public final class Scenario {
                 new SeededEntropy(1));
     }
 
-    private void cut(Command command) {
+    private void partition(Command command) {
         int bar = command.words().indexOf("|");
         cluster.firewall()
-                .cut(List.of(
+                .partition(List.of(
                         command.words().subList(1, bar),
                         command.words().subList(bar + 1, command.words().size())));
     }
@@ -219,29 +219,29 @@ public final class Scenario {
         Future<WriteAnswer> write = cluster.await(
                 cluster.write(command.after("at"), key(command.word(1)), text, context(command), command.level("w")));
         return write.failed()
-                ? shown(write.cause())
-                : "ok" + quorumResult("acked", write.result().quorumResult(), expected);
+                ? format(write.cause())
+                : "ok" + formatQuorumResult("acked", write.result().quorumResult(), expected);
     }
 
     private String read(Command command, String expected) {
         Future<ReadAnswer> read =
                 cluster.await(cluster.read(command.after("at"), key(command.word(1)), command.level("r")));
         if (read.failed()) {
-            return shown(read.cause());
+            return format(read.cause());
         }
         Versioned versioned = read.result().versioned();
         if (command.options().containsKey("keep")) {
             contexts.put(command.options().get("keep"), ContextToken.of(versioned));
         }
-        String values = versioned.values().isEmpty() ? "not found" : shown(versioned);
-        return values + quorumResult("answered", read.result().quorumResult(), expected);
+        String values = versioned.values().isEmpty() ? "not found" : format(versioned);
+        return values + formatQuorumResult("answered", read.result().quorumResult(), expected);
     }
 
     /** Formats only those fields of the quorum result that the expected output names, in the same order. */
-    private static String quorumResult(String counted, QuorumResult quorumResult, String expected) {
-        StringBuilder shown = new StringBuilder();
+    private static String formatQuorumResult(String countField, QuorumResult quorumResult, String expected) {
+        StringBuilder output = new StringBuilder();
         for (String name : Command.of(expected).options().keySet()) {
-            Object value = name.equals(counted)
+            Object value = name.equals(countField)
                     ? quorumResult.nodes().size()
                     : switch (name) {
                         case "by" -> String.join(",", new TreeSet<>(quorumResult.nodes()));
@@ -250,18 +250,18 @@ public final class Scenario {
                         case "strict" -> quorumResult.strict();
                         default -> throw new IllegalArgumentException("a quorum result has no field " + name);
                     };
-            shown.append(' ').append(name).append('=').append(value);
+            output.append(' ').append(name).append('=').append(value);
         }
-        return shown.toString();
+        return output.toString();
     }
 
-    private static String shown(Throwable failure) {
+    private static String format(Throwable failure) {
         return failure instanceof KvorumException known
                 ? known.code().status() + " " + known.code().code()
                 : failure.toString();
     }
 
-    private static String shown(Versioned versioned) {
+    private static String format(Versioned versioned) {
         Set<String> siblings = new TreeSet<>();
         for (Sibling sibling : versioned.siblings()) {
             siblings.add(sibling.isTombstone() ? "tombstone" : sibling.value().asText());
@@ -269,10 +269,10 @@ public final class Scenario {
         return String.join(" ", siblings);
     }
 
-    private void requireAgreement(String key) {
-        Map<String, Record> held = cluster.replicas(key);
-        if (held.values().stream().distinct().count() != 1) {
-            throw new IllegalStateException("the replicas differ: " + held);
+    private void requireConvergence(String key) {
+        Map<String, Record> stored = cluster.replicas(key);
+        if (stored.values().stream().distinct().count() != 1) {
+            throw new IllegalStateException("the replicas differ: " + stored);
         }
     }
 }

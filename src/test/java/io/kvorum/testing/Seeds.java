@@ -10,19 +10,19 @@ import java.util.function.BiConsumer;
  */
 public final class Seeds {
     private static final String PROPERTY = "kvorum.seed";
-    private static final String FIXED = "1";
+    private static final String DEFAULT_SEED = "1";
 
     private Seeds() {}
 
     /** Returns the seed that the given system property selects. */
-    public static long of(String property) {
-        String given = System.getProperty(property, FIXED);
+    public static long fromProperty(String property) {
+        String given = System.getProperty(property, DEFAULT_SEED);
         return given.equals("fresh") ? ThreadLocalRandom.current().nextLong(1L << 48) : Long.parseLong(given);
     }
 
     /** Returns the seed for this run, and prints how to replay it. */
     public static long seed() {
-        long seed = of(PROPERTY);
+        long seed = fromProperty(PROPERTY);
         System.out.println("seed " + seed + " (replay with -D" + PROPERTY + "=" + seed + ")");
         return seed;
     }

@@ -15,22 +15,22 @@ public final class Shell {
      * @throws IllegalStateException if the exit status is not 0
      */
     public static String run(String... command) {
-        Ended ended = ended(command);
-        if (ended.status() != 0) {
+        Result result = execute(command);
+        if (result.status() != 0) {
             throw new IllegalStateException(
-                    String.join(" ", command) + " exited with " + ended.status() + ": " + ended.output());
+                    String.join(" ", command) + " exited with " + result.status() + ": " + result.output());
         }
-        return ended.output();
+        return result.output();
     }
 
     /** Runs a command and ignores its exit status, as for a cleanup that may have nothing to remove. */
-    public static void attempt(String... command) {
-        ended(command);
+    public static void runIgnoringStatus(String... command) {
+        execute(command);
     }
 
-    private record Ended(int status, String output) {}
+    private record Result(int status, String output) {}
 
-    private static Ended ended(String... command) {
+    private static Result execute(String... command) {
         try {
             Process process = new ProcessBuilder(List.of(command))
                     .redirectErrorStream(true)
@@ -39,7 +39,7 @@ public final class Shell {
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             // Wait uninterruptibly, because cleanup must also finish after a test has timed out.
             int status = process.onExit().join().exitValue();
-            return new Ended(status, output.strip());
+            return new Result(status, output.strip());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /** Signs requests with the cluster secret, so that a test can call internal routes as a peer would. */
 public final class SignedHeaders {
-    private static final AtomicLong CALLS = new AtomicLong();
+    private static final AtomicLong SEQUENCE = new AtomicLong();
 
     private SignedHeaders() {}
 
@@ -19,16 +19,16 @@ public final class SignedHeaders {
             String secret, long wallMillis, String method, String target, byte[] body, Map<String, String> headers) {
         SignedCall call = SignedCall.sign(
                 ClusterSecret.parse(secret).get(0),
-                new SignedCall.Stamp(wallMillis, "test", CALLS.incrementAndGet()),
+                new SignedCall.Stamp(wallMillis, "test", SEQUENCE.incrementAndGet()),
                 new SignedCall.Head(method, target, headers.get("Content-Type"), headers::get),
                 body == null ? new byte[0] : body);
         Map<String, String> all = new LinkedHashMap<>(headers);
         all.put(InternalHeaders.SIGNATURE, call.header());
-        return inTurns(all);
+        return flatten(all);
     }
 
     /** Converts headers to the alternating names and values that {@link Http} and {@link RawHttp} take. */
-    public static String[] inTurns(Map<String, String> headers) {
+    public static String[] flatten(Map<String, String> headers) {
         return headers.entrySet().stream()
                 .flatMap(header -> Stream.of(header.getKey(), header.getValue()))
                 .toArray(String[]::new);

@@ -33,7 +33,7 @@ public final class SimTable implements Table {
     private BooleanSupplier isCached;
 
     /** Decides whether to inject a fault into the current call. */
-    private final Predicate<Fault> strikes;
+    private final Predicate<Fault> shouldInject;
 
     private final NavigableMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
 
@@ -41,7 +41,7 @@ public final class SimTable implements Table {
     private Predicate<byte[]> damaged = key -> false;
 
     /** Whether the last flush failed, in which case the next batch must retry it first. */
-    private boolean isFull;
+    private boolean hasFlushFailed;
 
     /** Simulates a compaction backlog that is large enough for writes to be refused. */
     private boolean isBehind;
@@ -63,8 +63,8 @@ public final class SimTable implements Table {
         FULL
     }
 
-    SimTable(Disk disk, String file, Random random, Predicate<Fault> strikes) {
-        this.strikes = strikes;
+    SimTable(Disk disk, String file, Random random, Predicate<Fault> shouldInject) {
+        this.shouldInject = shouldInject;
         this.disk = disk;
         this.file = file;
         this.random = random;
@@ -76,7 +76,7 @@ public final class SimTable implements Table {
         isCached = decision;
     }
 
-    public void cacheBytes(long bytes) {
+    public void setHeapCacheBytes(long bytes) {
         heapCacheBytes = bytes;
     }
 
@@ -137,7 +137,7 @@ public final class SimTable implements Table {
 
     @Override
     public byte[] get(byte[] key) throws IOException {
-        if (strikes.test(Fault.FAILED_READ)) {
+        if (shouldInject.test(Fault.FAILED_READ)) {
             throw new DamagedTableException("a read failed", null);
         }
         return read(key);
@@ -177,11 +177,11 @@ public final class SimTable implements Table {
 
     @Override
     public void apply(List<Row> batch) throws IOException {
-        if (strikes.test(Fault.FULL)) {
+        if (shouldInject.test(Fault.FULL)) {
             throw new DiskFullException("The table has no room", null);
         }
         // A large table flushes more rarely, because each flush writes all of it.
-        if (isFull || random.nextInt(8 + rows.size() / 8) == 0) {
+        if (hasFlushFailed || random.nextInt(8 + rows.size() / 8) == 0) {
             flush();
         }
         batch.forEach(row -> rows.compute(row.key(), (key, old) -> row.value()));
@@ -197,9 +197,9 @@ public final class SimTable implements Table {
         rows.forEach((key, value) ->
                 out.putInt(key.length).putInt(value.length).put(key).put(value));
         out.putInt(0, checksum(content));
-        isFull = true;
+        hasFlushFailed = true;
         Durable.replace(disk, file, content);
-        isFull = false;
+        hasFlushFailed = false;
     }
 
     @Override
@@ -227,7 +227,7 @@ public final class SimTable implements Table {
 
     @Override
     public boolean isBehind() {
-        return isBehind || strikes.test(Fault.BEHIND);
+        return isBehind || shouldInject.test(Fault.BEHIND);
     }
 
     @Override
@@ -242,6 +242,6 @@ public final class SimTable implements Table {
 
     @Override
     public void verifyFile(String name) throws IOException {
-        new SimTable(disk, name, random, strikes).load();
+        new SimTable(disk, name, random, shouldInject).load();
     }
 }

@@ -13,7 +13,7 @@ public final class SimTables implements Tables {
     private final Disk disk;
     private final Random random;
     private Predicate<byte[]> damaged = key -> false;
-    private Predicate<SimTable.Fault> strikes = fault -> false;
+    private Predicate<SimTable.Fault> shouldInject = fault -> false;
     private TableUsage usage = TableUsage.NONE;
     private SimTable latest;
 
@@ -30,7 +30,7 @@ public final class SimTables implements Tables {
 
     /** Sets the predicate that decides, at each call of a table, whether to inject a fault. */
     public SimTables withFaults(Predicate<SimTable.Fault> faults) {
-        strikes = faults;
+        shouldInject = faults;
         return this;
     }
 
@@ -60,14 +60,14 @@ public final class SimTables implements Tables {
 
     @Override
     public SimTable create(long number) throws IOException {
-        latest = new SimTable(disk, Tables.name(number), random, strikes);
+        latest = new SimTable(disk, Tables.name(number), random, shouldInject);
         latest.flush();
         return latest;
     }
 
     @Override
     public SimTable open(long number) throws IOException {
-        latest = new SimTable(disk, Tables.name(number), random, strikes);
+        latest = new SimTable(disk, Tables.name(number), random, shouldInject);
         latest.load();
         latest.damage(damaged);
         return latest;

@@ -30,7 +30,7 @@ import java.util.TreeMap;
  */
 public final class SimulatedCluster {
     /** The timeout of every client request. */
-    public static final long DEADLINE_MILLIS = 2_000;
+    public static final long REQUEST_TIMEOUT_MILLIS = 2_000;
 
     private static final long PEER_TIMEOUT_MILLIS = 1_000;
     private static final long MAX_SKEW_MILLIS = 10_000;
@@ -53,7 +53,7 @@ public final class SimulatedCluster {
         private Coordinator coordinator;
 
         /** Counts the node's starts, so that the hinted handoff of an earlier incarnation stops delivering. */
-        private int starts;
+        private int incarnation;
 
         Node(SimulatedStore store) {
             this.store = store;
@@ -76,13 +76,14 @@ public final class SimulatedCluster {
     /** Restarts the node, which loses its in-memory state: its hints and its failure detectors. */
     public void restart(String member) {
         Node node = nodes.get(member);
-        int start = ++node.starts;
+        int incarnation = ++node.incarnation;
         ReplicationSettings settings = new ReplicationSettings(
                 member, policy, repair, PEER_TIMEOUT_MILLIS, MAX_HINTS, () -> Long.MAX_VALUE, Retention.FOR_EVER);
         ReplicationPorts ports =
                 new ReplicationPorts(new PartitionedReplicas(member, this), time.clock(), time.scheduler(), events);
         Backoff backoff = new Backoff(200, 5_000, entropy);
-        node.hintedHandoff = new HintedHandoff(settings, ports, id -> node.starts == start, backoff, dropped -> {});
+        node.hintedHandoff =
+                new HintedHandoff(settings, ports, id -> node.incarnation == incarnation, backoff, dropped -> {});
         Layout layout = Rings.layout(ring, spec);
         node.coordinator = new Coordinator(
                 settings, ports, () -> layout, node.hintedHandoff, new NoPaxos(), new LargeReads(settings.readBytes()));
@@ -115,8 +116,8 @@ public final class SimulatedCluster {
     }
 
     /** Returns the number of hints that one node holds for another. */
-    public int waiting(String at, String forNode) {
-        return nodes.get(at).hintedHandoff.waiting(forNode);
+    public int pendingHints(String member, String target) {
+        return nodes.get(member).hintedHandoff.waiting(target);
     }
 
     Coordinator coordinator(String member) {
@@ -128,35 +129,36 @@ public final class SimulatedCluster {
     }
 
     /** Starts a write at the given coordinator. A null text deletes the key, and a null context or quorum level is left unset. */
-    public Future<WriteAnswer> write(String at, String key, String text, ContextToken context, QuorumLevel w) {
+    public Future<WriteAnswer> write(String member, String key, String text, ContextToken context, QuorumLevel w) {
         Value value = text == null ? null : Value.text(text);
-        return coordinator(at).write(Requests.write(key, value, context, w, time.nanosIn(DEADLINE_MILLIS), false));
+        return coordinator(member)
+                .write(Requests.write(key, value, context, w, time.deadlineAfter(REQUEST_TIMEOUT_MILLIS), false));
     }
 
     /** Starts a read at the given coordinator. A null quorum level selects the default. */
-    public Future<ReadAnswer> read(String at, String key, QuorumLevel r) {
-        return coordinator(at).read(Requests.read(key, r, time.nanosIn(DEADLINE_MILLIS)));
+    public Future<ReadAnswer> read(String member, String key, QuorumLevel r) {
+        return coordinator(member).read(Requests.read(key, r, time.deadlineAfter(REQUEST_TIMEOUT_MILLIS)));
     }
 
     /** Advances virtual time just until the request completes, and returns it. */
     public <T> Future<T> await(Future<T> request) {
-        if (!time.runUntil(request::isComplete, 10 * DEADLINE_MILLIS)) {
+        if (!time.runUntil(request::isComplete, 10 * REQUEST_TIMEOUT_MILLIS)) {
             throw new AssertionError("A request was still pending long after its deadline");
         }
         return request;
     }
 
     /** Advances virtual time until no timer is pending. Returns false if the timeout expires first. */
-    public boolean settle(long longestMillis) {
-        return time.runUntil(() -> time.timers() == 0, longestMillis);
+    public boolean runUntilIdle(long timeoutMillis) {
+        return time.runUntil(() -> time.pendingTimers() == 0, timeoutMillis);
     }
 
     /** Returns each replica's record of the key, by node. A replica that does not have the key maps to null. */
     public Map<String, Record> replicas(String key) {
-        Map<String, Record> held = new TreeMap<>();
+        Map<String, Record> records = new TreeMap<>();
         for (String owner : ring.preferenceList(key, spec.n()).nodes()) {
-            held.put(owner, store(owner).get(key));
+            records.put(owner, store(owner).get(key));
         }
-        return held;
+        return records;
     }
 }

@@ -22,29 +22,29 @@ public final class SimulatedStore {
 
     private final ConflictPolicy policy;
     private final long maxSkewMillis;
-    private final HybridClock time;
+    private final HybridClock hybridClock;
     private final Map<String, Record> records = new TreeMap<>();
 
     /** The counter of the last dot that this node created. */
     private long counter;
 
-    private long skewMillis;
-    private boolean full;
+    private long clockOffsetMillis;
+    private boolean isDiskFull;
 
-    public SimulatedStore(String node, Clock clock, ConflictPolicy policy, long maxSkewMillis) {
-        this.actor = node + "@0000000000000001";
+    public SimulatedStore(String nodeId, Clock clock, ConflictPolicy policy, long maxSkewMillis) {
+        this.actor = nodeId + "@0000000000000001";
         this.policy = policy;
         this.maxSkewMillis = maxSkewMillis;
-        this.time = new HybridClock(() -> clock.wallMillis() + skewMillis, maxSkewMillis);
+        this.hybridClock = new HybridClock(() -> clock.wallMillis() + clockOffsetMillis, maxSkewMillis);
     }
 
     /** Sets the offset of this node's wall clock from the true time. */
-    public void skew(long millis) {
-        skewMillis = millis;
+    public void setClockOffset(long millis) {
+        clockOffsetMillis = millis;
     }
 
-    public void full(boolean isFull) {
-        full = isFull;
+    public void setDiskFull(boolean isFull) {
+        isDiskFull = isFull;
     }
 
     /** Returns the node's record of the key, or null if it has none. */
@@ -53,8 +53,8 @@ public final class SimulatedStore {
     }
 
     Record write(WriteRequest request) {
-        requireRoom();
-        Versioned before = held(request.key());
+        requireFreeSpace();
+        Versioned before = currentVersion(request.key());
         HybridTimestamp floor = before.maxTimestamp();
         VectorClock covered = null;
         if (request.context() != null) {
@@ -63,43 +63,43 @@ public final class SimulatedStore {
             covered = request.context().clock();
         }
         Dot dot = new Dot(actor, ++counter);
-        HybridTimestamp timestamp = time.tick(floor);
-        Attributes beside = request.expiry() == null
+        HybridTimestamp timestamp = hybridClock.tick(floor);
+        Attributes attributes = request.expiry() == null
                 ? request.attributes()
-                : request.expiry().beside(request.attributes(), time.millis());
-        Versioned after = before.write(dot, timestamp, covered, request.value(), beside, policy);
-        return keep(Record.of(request.key(), after));
+                : request.expiry().beside(request.attributes(), hybridClock.millis());
+        Versioned after = before.write(dot, timestamp, covered, request.value(), attributes, policy);
+        return save(Record.of(request.key(), after));
     }
 
     void merge(Record incoming) {
         requireNoSkew(incoming.versioned().maxTimestamp());
-        time.observe(incoming.versioned().maxTimestamp());
-        Versioned before = held(incoming.key());
+        hybridClock.observe(incoming.versioned().maxTimestamp());
+        Versioned before = currentVersion(incoming.key());
         Versioned merged = before.merge(incoming.versioned(), policy);
         if (!merged.equals(before)) {
-            requireRoom();
-            keep(Record.of(incoming.key(), merged));
+            requireFreeSpace();
+            save(Record.of(incoming.key(), merged));
         }
     }
 
-    private Versioned held(String key) {
+    private Versioned currentVersion(String key) {
         Record record = records.get(key);
         return record == null ? Versioned.empty() : record.versioned();
     }
 
-    private Record keep(Record record) {
+    private Record save(Record record) {
         records.put(record.key(), record);
         return record;
     }
 
-    private void requireRoom() {
-        if (full) {
+    private void requireFreeSpace() {
+        if (isDiskFull) {
             throw new KvorumException(FailureCode.DISK_FULL, actor + " has no room");
         }
     }
 
     private void requireNoSkew(HybridTimestamp timestamp) {
-        long ahead = time.aheadMillis(timestamp);
+        long ahead = hybridClock.aheadMillis(timestamp);
         if (ahead > maxSkewMillis) {
             throw new KvorumException(FailureCode.CLOCK_SKEW, timestamp + " is " + ahead + " ms ahead of " + actor);
         }

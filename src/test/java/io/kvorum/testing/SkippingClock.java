@@ -5,19 +5,19 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The system clock plus an offset, with which a test fast-forwards both wall time and monotonic time. Thread-safe. */
 final class SkippingClock implements Clock {
-    private final AtomicLong skippedMillis = new AtomicLong();
+    private final AtomicLong offsetMillis = new AtomicLong();
 
     @Override
     public long wallMillis() {
-        return System.currentTimeMillis() + skippedMillis.get();
+        return System.currentTimeMillis() + offsetMillis.get();
     }
 
     @Override
     public long nanoTime() {
-        return System.nanoTime() + skippedMillis.get() * 1_000_000;
+        return System.nanoTime() + offsetMillis.get() * 1_000_000;
     }
 
     void skip(long millis) {
-        skippedMillis.addAndGet(millis);
+        offsetMillis.addAndGet(millis);
     }
 }

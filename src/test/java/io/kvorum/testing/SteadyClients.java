@@ -2,7 +2,7 @@ package io.kvorum.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.testing.NodeApi.Answer;
+import io.kvorum.testing.NodeApi.Response;
 import java.time.Duration;
 import java.util.List;
 
@@ -12,7 +12,7 @@ import java.util.List;
  */
 public final class SteadyClients implements AutoCloseable {
     private static final int CLIENTS = 2;
-    private static final int WRITES_OF_A_KEY = 3;
+    private static final int WRITES_PER_KEY = 3;
     /** Leaves CPU time for nodes that are starting. */
     private static final Duration THINK_TIME = Duration.ofMillis(50);
 
@@ -27,19 +27,19 @@ public final class SteadyClients implements AutoCloseable {
         this.nodes = nodes;
         for (int i = 0; i < CLIENTS; i++) {
             String client = prefix + i + "/";
-            load.repeat(THINK_TIME, turn -> writeAndRead(client, turn));
+            load.startWorker(THINK_TIME, iteration -> writeAndRead(client, iteration));
         }
     }
 
-    private void writeAndRead(String client, int turn) {
+    private void writeAndRead(String client, int iteration) {
         if (nodes.isEmpty()) {
             return;
         }
-        String key = client + turn / WRITES_OF_A_KEY;
-        String value = "value " + turn;
-        NodeApi node = nodes.get(turn % nodes.size());
-        Answer written = node.put(key, value);
-        Answer read = nodes.get((turn + 1) % nodes.size()).get(key);
+        String key = client + iteration / WRITES_PER_KEY;
+        String value = "value " + iteration;
+        NodeApi node = nodes.get(iteration % nodes.size());
+        Response written = node.put(key, value);
+        Response read = nodes.get((iteration + 1) % nodes.size()).get(key);
         if (written.status() != 200 || !value.equals(read.value())) {
             throw new AssertionError("PUT of %s at %s: %d %s, GET at the next: %d %s"
                     .formatted(key, node.base(), written.status(), written.text(), read.status(), read.text()));
@@ -48,19 +48,19 @@ public final class SteadyClients implements AutoCloseable {
     }
 
     /** Routes all further requests to the given nodes. Waits for the requests in flight first. */
-    public void use(List<NodeApi> others) {
-        load.whilePaused(() -> nodes = others);
+    public void routeTo(List<NodeApi> targets) {
+        load.whilePaused(() -> nodes = targets);
     }
 
     /** Waits until a few more writes and reads have completed. Fails if any request has failed. */
     public void awaitProgress() {
-        load.awaitMore("acknowledged writes", writes::acknowledgements, 3 * CLIENTS);
+        load.awaitIncrease("acknowledged writes", writes::acknowledgements, 3 * CLIENTS);
     }
 
     /** Stops the load, and verifies every acknowledged write through the given node. */
     public void assertNothingFailedOrLost(NodeApi node) {
         awaitProgress();
-        use(List.of());
+        routeTo(List.of());
         load.assertNothingFailed();
         assertThat(writes.violations(node)).isEmpty();
         System.out.println(writes.acknowledgements() + " writes and as many reads, none failed or lost");

@@ -23,7 +23,8 @@ public final class SystemMessages {
 
     /** Returns the localized "Connection refused", without the system call that Java appends on Windows. */
     public static String connectionRefused() {
-        return catchThrowableOfType(ConnectException.class, () -> new Socket(LOOPBACK, FreePorts.row(1)).close())
+        return catchThrowableOfType(
+                        ConnectException.class, () -> new Socket(LOOPBACK, FreePorts.allocateRange(1)).close())
                 .getMessage()
                 .replace(": connect", "");
     }

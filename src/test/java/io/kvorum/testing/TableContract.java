@@ -20,15 +20,15 @@ import org.junit.jupiter.api.Test;
 /** The contract tests for {@link Table}. They run against RocksDB and {@link SimTable}, so that the two behave alike. */
 public abstract class TableContract {
     /** A small alphabet for keys, whose signed and unsigned orders differ. */
-    private static final byte[] BYTES = {0, 1, 127, -128, -1};
+    private static final byte[] KEY_BYTES = {0, 1, 127, -128, -1};
 
     /** Simulates a process crash, and returns the tables of the same directory as the next process finds them. */
     protected abstract Tables restart() throws IOException;
 
-    private static byte[] key(Random random) {
+    private static byte[] randomKey(Random random) {
         byte[] key = new byte[1 + random.nextInt(3)];
         for (int i = 0; i < key.length; i++) {
-            key[i] = BYTES[random.nextInt(BYTES.length)];
+            key[i] = KEY_BYTES[random.nextInt(KEY_BYTES.length)];
         }
         return key;
     }
@@ -39,8 +39,8 @@ public abstract class TableContract {
         NavigableMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
         Random random = new Random(1);
         for (int round = 1; round <= 300; round++) {
-            List<Table.Row> batch = Stream.generate(() ->
-                            new Table.Row(key(random), random.nextInt(3) == 0 ? null : new byte[random.nextInt(9)]))
+            List<Table.Row> batch = Stream.generate(() -> new Table.Row(
+                            randomKey(random), random.nextInt(3) == 0 ? null : new byte[random.nextInt(9)]))
                     .limit(5)
                     .toList();
             table.apply(batch);
@@ -48,8 +48,8 @@ public abstract class TableContract {
             if (round % 100 == 0) {
                 table.flush();
             }
-            byte[] from = key(random);
-            byte[] to = key(random);
+            byte[] from = randomKey(random);
+            byte[] to = randomKey(random);
             List<byte[]> seen = new ArrayList<>();
             byte[] cursor = from;
             while (cursor != null) {
@@ -69,7 +69,7 @@ public abstract class TableContract {
     }
 
     @Test
-    void a_restart_keeps_whole_batches_and_all_that_were_flushed() throws IOException {
+    void batches_are_atomic_and_flushed_ones_survive_a_restart() throws IOException {
         Table table = restart().create(1);
         byte[] one = {1};
         byte[] other = {2};

@@ -31,15 +31,16 @@ public final class TestAuthority {
     }
 
     /** Creates a CA with a customized root certificate. */
-    public TestAuthority(Path directory, UnaryOperator<CertificateBuilder> more) {
+    public TestAuthority(Path directory, UnaryOperator<CertificateBuilder> customizer) {
         this.directory = directory;
-        this.root = made(() -> more.apply(valid().subject("CN=Authority " + directory.getFileName()))
+        this.root = unchecked(() -> customizer
+                .apply(currentlyValid().subject("CN=Authority " + directory.getFileName()))
                 .setIsCertificateAuthority(true)
                 .buildSelfSigned());
         write("ca.pem", root.getCertificatePEM());
     }
 
-    private static CertificateBuilder valid() {
+    private static CertificateBuilder currentlyValid() {
         return new CertificateBuilder()
                 .notBefore(Instant.now().minus(Duration.ofDays(30)))
                 .notAfter(Instant.now().plus(Duration.ofDays(365)));
@@ -56,8 +57,8 @@ public final class TestAuthority {
     }
 
     /** Issues a node certificate. The customizer must add any subject alternative names. */
-    public Issued node(String id, UnaryOperator<CertificateBuilder> more) {
-        return issue(id, id, builder -> more.apply(builder.addExtendedKeyUsageServerAuth()));
+    public Issued node(String id, UnaryOperator<CertificateBuilder> customizer) {
+        return issue(id, id, builder -> customizer.apply(builder.addExtendedKeyUsageServerAuth()));
     }
 
     public Issued client(String commonName) {
@@ -65,8 +66,8 @@ public final class TestAuthority {
     }
 
     /** Issues a certificate with the clientAuth usage, and whatever the customizer adds. */
-    public Issued issue(String file, String commonName, UnaryOperator<CertificateBuilder> more) {
-        return sign(file, commonName, builder -> more.apply(builder.addExtendedKeyUsageClientAuth()));
+    public Issued issue(String file, String commonName, UnaryOperator<CertificateBuilder> customizer) {
+        return sign(file, commonName, builder -> customizer.apply(builder.addExtendedKeyUsageClientAuth()));
     }
 
     /** Issues a server certificate for the loopback address, without the clientAuth usage. */
@@ -76,9 +77,9 @@ public final class TestAuthority {
                 .addSanIpAddress("127.0.0.1"));
     }
 
-    private Issued sign(String file, String commonName, UnaryOperator<CertificateBuilder> more) {
-        X509Bundle bundle =
-                made(() -> more.apply(valid().subject("CN=" + commonName)).buildIssuedBy(root));
+    private Issued sign(String file, String commonName, UnaryOperator<CertificateBuilder> customizer) {
+        X509Bundle bundle = unchecked(() ->
+                customizer.apply(currentlyValid().subject("CN=" + commonName)).buildIssuedBy(root));
         return new Issued(
                 bundle,
                 write(file + ".pem", bundle.getCertificatePEM()),
@@ -95,11 +96,11 @@ public final class TestAuthority {
     }
 
     /** Returns a client context that trusts this CA, and presents the given certificate unless it is null. */
-    public SSLContext context(Issued own) {
-        return made(() -> {
+    public SSLContext clientContext(Issued clientCertificate) {
+        return unchecked(() -> {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
-                    own == null ? null : keyManagers(own.bundle()),
+                    clientCertificate == null ? null : keyManagers(clientCertificate.bundle()),
                     root.toTrustManagerFactory().getTrustManagers(),
                     null);
             return context;
@@ -118,15 +119,16 @@ public final class TestAuthority {
     }
 
     private Path write(String name, String text) {
-        return made(() -> {
-            Path fresh = Files.writeString(Files.createTempFile(Files.createDirectories(directory), name, null), text);
-            return Files.move(fresh, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        return unchecked(() -> {
+            Path temporary =
+                    Files.writeString(Files.createTempFile(Files.createDirectories(directory), name, null), text);
+            return Files.move(temporary, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
         });
     }
 
-    private static <T> T made(Callable<T> making) {
+    private static <T> T unchecked(Callable<T> action) {
         try {
-            return making.call();
+            return action.call();
         } catch (Exception e) {
             throw new IllegalStateException("The test's certificates could not be made", e);
         }
@@ -136,7 +138,7 @@ public final class TestAuthority {
      * Returns a CA with the same name but a different key. Tests of untrusted clients need it, because the JDK presents a client
      * certificate only if the server asks for its issuer by name.
      */
-    public TestAuthority namesake() {
+    public TestAuthority impostor() {
         return new TestAuthority(directory.resolve("namesake").resolve(directory.getFileName()));
     }
 }

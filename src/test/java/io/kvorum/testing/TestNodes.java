@@ -25,9 +25,9 @@ import org.awaitility.core.ConditionFactory;
 
 /** Runs a cluster of real nodes in the test's JVM. Each node has its own Vert.x instance, and serves HTTP on a free port. */
 public final class TestNodes implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Duration POLL = Duration.ofMillis(40);
-    private static final Duration SKIP = Duration.ofMillis(400);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(40);
+    private static final Duration FAST_FORWARD_STEP = Duration.ofMillis(400);
 
     private final Path directory;
 
@@ -41,9 +41,9 @@ public final class TestNodes implements AutoCloseable {
     private final Map<String, Node> nodes = new ConcurrentSkipListMap<>();
 
     private final Map<String, Vertx> vertxes = new ConcurrentSkipListMap<>();
-    private List<String> timeouts = List.of();
-    private List<String> shared = List.of();
-    private Function<String, List<String>> own = id -> List.of();
+    private List<String> timeoutSettings = List.of();
+    private List<String> sharedSettings = List.of();
+    private Function<String, List<String>> perNodeSettings = id -> List.of();
 
     /** By default these are faster than in production, to keep tests short. */
     private NodeTimers timers = new NodeTimers(100, 50, 400, 0, 4_000, clock);
@@ -55,32 +55,32 @@ public final class TestNodes implements AutoCloseable {
 
     /** Replaces the shared settings for nodes that start from now on. See {@link Configs#of} for the syntax. */
     public TestNodes with(String... settings) {
-        shared = List.of(settings);
+        sharedSettings = List.of(settings);
         return this;
     }
 
     /** Sets a function from a node's id to its own settings, which override the shared ones. */
-    public TestNodes withOwn(Function<String, List<String>> settings) {
-        own = settings;
+    public TestNodes withPerNode(Function<String, List<String>> settings) {
+        perNodeSettings = settings;
         return this;
     }
 
     /** Raises the timeouts so that no request times out, even in a cold JVM on a busy machine. Other settings override these. */
     public TestNodes withLongTimeouts() {
-        timeouts = List.of("quorum.timeoutMs=20000", "quorum.peerTimeoutMs=20000");
+        timeoutSettings = List.of("quorum.timeoutMs=20000", "quorum.peerTimeoutMs=20000");
         return this;
     }
 
     /** Uses the production timers, for tests that depend on them, such as those that stop nodes under load. */
     public TestNodes withDefaultTimers() {
-        NodeTimers usual = NodeTimers.DEFAULT;
+        NodeTimers defaults = NodeTimers.DEFAULT;
         // Skip the warm-up, because all tests share this JVM's compiled code.
         timers = new NodeTimers(
-                usual.tickMillis(),
-                usual.farewellMillis(),
-                usual.peerStartupWaitMillis(),
+                defaults.tickMillis(),
+                defaults.farewellMillis(),
+                defaults.peerStartupWaitMillis(),
                 0,
-                usual.applicationStopMillis(),
+                defaults.applicationStopMillis(),
                 clock);
         return this;
     }
@@ -95,9 +95,9 @@ public final class TestNodes implements AutoCloseable {
             starting.add(launch(id, configOf(id), false));
         }
         starting.forEach(Futures::await);
-        awaitContact();
-        if (count > 1 && !shared.contains("cluster.maxLevel=1")) {
-            patiently().until(this::membersRest);
+        awaitConnected();
+        if (count > 1 && !sharedSettings.contains("cluster.maxLevel=1")) {
+            awaitWithScaledTimeout().until(this::isTopologyStable);
         }
     }
 
@@ -105,7 +105,7 @@ public final class TestNodes implements AutoCloseable {
      * Whether all members have published the cluster id and agree on the topology. They publish it some time after a new cluster's
      * level has risen, which would otherwise change the topology in the middle of a test.
      */
-    private boolean membersRest() {
+    private boolean isTopologyStable() {
         JsonObject first = topology("node1");
         List<String> clusterIds = first.getJsonArray("members").stream()
                 .map(member -> ((JsonObject) member).getString(ClusterId.ATTRIBUTE))
@@ -117,11 +117,11 @@ public final class TestNodes implements AutoCloseable {
     }
 
     /** Scales the timeout with the size of the cluster, because the nodes share this JVM's CPUs. */
-    private ConditionFactory patiently() {
+    private ConditionFactory awaitWithScaledTimeout() {
         return Awaitility.await()
-                .atMost(PATIENCE.multipliedBy(Math.max(1, ports.size() / 2 - 1)))
+                .atMost(TIMEOUT.multipliedBy(Math.max(1, ports.size() / 2 - 1)))
                 .pollDelay(Duration.ZERO)
-                .pollInterval(POLL);
+                .pollInterval(POLL_INTERVAL);
     }
 
     /**
@@ -129,14 +129,16 @@ public final class TestNodes implements AutoCloseable {
      * {@code maxSkipped}, time runs normally again, so that a slow machine can finish the work.
      */
     public void fastForwardUntil(Duration maxSkipped, Callable<Boolean> condition) {
-        AtomicLong skips = new AtomicLong(maxSkipped.dividedBy(SKIP));
-        patiently().atMost(PATIENCE.multipliedBy(2).plus(maxSkipped)).until(() -> {
-            boolean holds = condition.call();
-            if (!holds && skips.getAndDecrement() > 0) {
-                clock.skip(SKIP.toMillis());
-            }
-            return holds;
-        });
+        AtomicLong skips = new AtomicLong(maxSkipped.dividedBy(FAST_FORWARD_STEP));
+        awaitWithScaledTimeout()
+                .atMost(TIMEOUT.multipliedBy(2).plus(maxSkipped))
+                .until(() -> {
+                    boolean holds = condition.call();
+                    if (!holds && skips.getAndDecrement() > 0) {
+                        clock.skip(FAST_FORWARD_STEP.toMillis());
+                    }
+                    return holds;
+                });
     }
 
     private JsonObject topology(String id) {
@@ -145,8 +147,8 @@ public final class TestNodes implements AutoCloseable {
 
     /** Starts or restarts one node, and waits until all running members reach each other. */
     public void start(String id) {
-        startUnmet(id);
-        awaitContact();
+        startWithoutAwaitingPeers(id);
+        awaitConnected();
     }
 
     /** Starts new nodes concurrently. They list all other nodes as peers, but the running nodes do not list them. */
@@ -162,15 +164,15 @@ public final class TestNodes implements AutoCloseable {
     }
 
     /** Starts a new node that joins through a seed node, and waits until it is a connected member. */
-    public void join(String id, String through) {
-        await(joining(id, through));
+    public void join(String id, String seedNode) {
+        await(joinAsync(id, seedNode));
         awaitMember(id);
-        awaitContact();
+        awaitConnected();
     }
 
     /** Waits until the node itself and all running members list it as a member. */
     public void awaitMember(String id) {
-        patiently()
+        awaitWithScaledTimeout()
                 .until(() -> node(id).memberIds().contains(id)
                         && node(id).memberIds().stream()
                                 .filter(nodes::containsKey)
@@ -178,28 +180,28 @@ public final class TestNodes implements AutoCloseable {
     }
 
     /** Starts a new node that joins through a seed node, which may be down. Does not wait. */
-    public Future<Node> joining(String id, String through) {
+    public Future<Node> joinAsync(String id, String seedNode) {
         ports.put(id, freshPort());
-        return rejoining(id, through);
+        return rejoinAsync(id, seedNode);
     }
 
     /** Restarts a node with its join setting, and waits until all running members reach each other. */
-    public void rejoin(String id, String through) {
-        rejoinUnmet(id, through);
-        awaitContact();
+    public void rejoin(String id, String seedNode) {
+        rejoinWithoutAwaitingPeers(id, seedNode);
+        awaitConnected();
     }
 
     /** Like {@link #rejoin}, but does not wait until the members reach each other. */
-    public void rejoinUnmet(String id, String through) {
-        await(rejoining(id, through));
+    public void rejoinWithoutAwaitingPeers(String id, String seedNode) {
+        await(rejoinAsync(id, seedNode));
     }
 
-    private Future<Node> rejoining(String id, String through) {
-        return launch(id, configOf(id, "cluster.peers=", "cluster.join=" + address(through)), false);
+    private Future<Node> rejoinAsync(String id, String seedNode) {
+        return launch(id, configOf(id, "cluster.peers=", "cluster.join=" + address(seedNode)), false);
     }
 
     /** Starts a second node with the id of a running one, on its own port and data directory. Does not wait. */
-    public Future<Node> startTwin(String id, Vertx vertx) {
+    public Future<Node> startDuplicate(String id, Vertx vertx) {
         return Node.start(
                 vertx, configOf(id, "http.port=" + freshPort(), "node.dataDir=" + directory.resolve("twin")), false);
     }
@@ -207,21 +209,21 @@ public final class TestNodes implements AutoCloseable {
     /** Restarts a stopped node in salvage mode, as {@code --salvage} does. */
     public void salvage(String id) {
         await(launch(id, configOf(id), true));
-        awaitContact();
+        awaitConnected();
     }
 
     /** Like {@link #start(String)}, but does not wait until the members reach each other. */
-    public void startUnmet(String id) {
+    public void startWithoutAwaitingPeers(String id) {
         ports.computeIfAbsent(id, fresh -> freshPort());
         await(launch(id, configOf(id), false));
     }
 
     /** Waits until all running members reach each other. A peer that was down at the first probe is probed again within a second. */
-    private void awaitContact() {
-        patiently().until(() -> nodes.keySet().stream().allMatch(this::reachesAllThatRun));
+    private void awaitConnected() {
+        awaitWithScaledTimeout().until(() -> nodes.keySet().stream().allMatch(this::reachesAllRunningMembers));
     }
 
-    private boolean reachesAllThatRun(String id) {
+    private boolean reachesAllRunningMembers(String id) {
         return Http.get(url(id, "/cluster/nodes")).json().getJsonArray("nodes").stream()
                 .map(JsonObject.class::cast)
                 .filter(member -> nodes.containsKey(member.getString("id")))
@@ -235,12 +237,12 @@ public final class TestNodes implements AutoCloseable {
     }
 
     /** Assigns every node a new port. All nodes must be stopped. */
-    public void moveAll() {
+    public void reassignPorts() {
         ports.replaceAll((id, port) -> freshPort());
     }
 
     /** Swaps the ports of two stopped nodes in all later configurations. */
-    public void changePlaces(String one, String other) {
+    public void swapPorts(String one, String other) {
         ports.put(one, ports.put(other, ports.get(one)));
     }
 
@@ -261,7 +263,7 @@ public final class TestNodes implements AutoCloseable {
         return "localhost:" + ports.get(id);
     }
 
-    private KvorumConfig configOf(String id, String... more) {
+    private KvorumConfig configOf(String id, String... overrides) {
         String peers = ports.keySet().stream()
                 .filter(peer -> !peer.equals(id))
                 .map(peer -> peer + "=" + address(peer))
@@ -269,20 +271,20 @@ public final class TestNodes implements AutoCloseable {
         List<String> settings = new ArrayList<>(List.of(
                 "node.id=" + id, "node.dataDir=" + directory, "http.port=" + ports.get(id), "cluster.peers=" + peers));
         settings.add(TestLoops.setting(id));
-        settings.addAll(timeouts);
-        settings.addAll(shared);
-        settings.addAll(own.apply(id));
-        settings.addAll(List.of(more));
+        settings.addAll(timeoutSettings);
+        settings.addAll(sharedSettings);
+        settings.addAll(perNodeSettings.apply(id));
+        settings.addAll(List.of(overrides));
         return Configs.of(settings.toArray(String[]::new));
     }
 
     private Future<Node> launch(String id, KvorumConfig config, boolean salvage) {
         int loops = config.node().eventLoops();
         Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(loops));
-        Vertx left = vertxes.put(id, vertx);
-        if (left != null) {
+        Vertx previous = vertxes.put(id, vertx);
+        if (previous != null) {
             // A failed start left this instance behind.
-            await(left.close());
+            await(previous.close());
         }
         return Node.start(vertx, config, salvage, loops, timers).map(node -> {
             synchronized (nodes) {
@@ -295,7 +297,7 @@ public final class TestNodes implements AutoCloseable {
     /** Returns a free port that is not reserved for a stopped node. */
     private int freshPort() {
         while (true) {
-            int port = FreePorts.some(1).get(0);
+            int port = FreePorts.allocate(1).get(0);
             if (!ports.containsValue(port)) {
                 return port;
             }

@@ -12,30 +12,30 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** Runs concurrency tests on real threads. A thread that does not finish within a minute fails the test. */
 public final class Threads {
-    private static final long LONGEST_MILLIS = 60_000;
+    private static final long TIMEOUT_MILLIS = 60_000;
 
     /** The CPU time after which the JIT has certainly compiled a tight loop. */
-    private static final long COMPILED_NANOS = TimeUnit.MILLISECONDS.toNanos(1_000);
+    private static final long JIT_WARM_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(1_000);
 
     private Threads() {}
 
     /** The code that each thread runs. */
     @FunctionalInterface
-    public interface Part {
+    public interface Body {
         /** Runs on one thread. The argument is that thread's index, starting at 0. */
-        void run(int number) throws Exception;
+        void run(int threadIndex) throws Exception;
     }
 
     /** Runs the body on several threads that a barrier releases together. Waits for all of them, and reports the first failure. */
-    public static void together(int threads, Part part) throws InterruptedException {
+    public static void runConcurrently(int threads, Body body) throws InterruptedException {
         CyclicBarrier start = new CyclicBarrier(threads);
         AtomicReference<Throwable> failure = new AtomicReference<>();
         List<Thread> running = new ArrayList<>();
         for (int i = 0; i < threads; i++) {
-            int number = i;
-            running.add(started(failure, () -> {
+            int threadIndex = i;
+            running.add(startDaemon(failure, () -> {
                 start.await();
-                part.run(number);
+                body.run(threadIndex);
             }));
         }
         for (Thread thread : running) {
@@ -48,15 +48,15 @@ public final class Threads {
      * Asserts that a write becomes visible to a spinning reader. Without safe publication, the JIT may hoist the read out of the loop,
      * which then never ends.
      *
-     * @param looking a tight loop that returns once it sees the write
+     * @param spinLoop a tight loop that returns once it sees the write
      * @param change the write, which the calling thread makes after the loop has been compiled
      */
-    public static void requireSeen(Runnable looking, Runnable change) throws InterruptedException {
+    public static void assertVisible(Runnable spinLoop, Runnable change) throws InterruptedException {
         ThreadMXBean times = ManagementFactory.getThreadMXBean();
         AtomicReference<Throwable> failure = new AtomicReference<>();
-        Thread thread = started(failure, looking::run);
-        await().atMost(LONGEST_MILLIS, TimeUnit.MILLISECONDS)
-                .until(() -> !thread.isAlive() || times.getThreadCpuTime(thread.getId()) >= COMPILED_NANOS);
+        Thread thread = startDaemon(failure, spinLoop::run);
+        await().atMost(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .until(() -> !thread.isAlive() || times.getThreadCpuTime(thread.getId()) >= JIT_WARM_UP_NANOS);
         change.run();
         join(thread);
         rethrow(failure);
@@ -67,7 +67,7 @@ public final class Threads {
         void run() throws Exception;
     }
 
-    private static Thread started(AtomicReference<Throwable> failure, Task task) {
+    private static Thread startDaemon(AtomicReference<Throwable> failure, Task task) {
         Thread thread = new Thread(() -> {
             try {
                 task.run();
@@ -81,11 +81,11 @@ public final class Threads {
     }
 
     private static void join(Thread thread) throws InterruptedException {
-        thread.join(LONGEST_MILLIS);
+        thread.join(TIMEOUT_MILLIS);
         if (thread.isAlive()) {
-            AssertionError late = new AssertionError("A thread has not ended within " + LONGEST_MILLIS + " ms");
-            late.setStackTrace(thread.getStackTrace());
-            throw late;
+            AssertionError timeout = new AssertionError("A thread has not ended within " + TIMEOUT_MILLIS + " ms");
+            timeout.setStackTrace(thread.getStackTrace());
+            throw timeout;
         }
     }
 

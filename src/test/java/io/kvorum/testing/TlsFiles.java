@@ -20,12 +20,13 @@ public final class TlsFiles {
     public final NodeCertificates certificates;
 
     /** @param settings the node's settings, in the syntax of {@link Configs#of} */
-    public TlsFiles(SslProvider engine, List<String> settings, String... more) {
+    public TlsFiles(SslProvider engine, List<String> settings, String... overrides) {
         // The JDK validates certificates against the real time, so start there. The clock need not advance, because
         // test certificates are backdated by a month.
         clock.setWallMillis(System.currentTimeMillis());
         certificates = new NodeCertificates(
-                Configs.of(Stream.concat(settings.stream(), Stream.of(more)).toArray(String[]::new)),
+                Configs.of(
+                        Stream.concat(settings.stream(), Stream.of(overrides)).toArray(String[]::new)),
                 clock,
                 renewals::add);
         certificates.watch(watch, engine, meters);

@@ -24,7 +24,7 @@ import org.awaitility.Awaitility;
 
 /** An echo server with a node's real connection and TLS handling. It responds with the caller's identity, followed by the request body. */
 public final class TlsServer {
-    private static final long FOR_EVER = 3_600_000;
+    private static final long LONG_TIMEOUT_MILLIS = 3_600_000;
 
     /** The remote address and the reason of each refused handshake. */
     public final List<String> refusals = new CopyOnWriteArrayList<>();
@@ -41,19 +41,19 @@ public final class TlsServer {
     public TlsServer(Vertx vertx, TlsFiles files, String... settings) {
         loop = vertx.getOrCreateContext();
         ServerLoad load = new ServerLoad(Configs.of(settings).limits(), false, 1, () -> 0, meters);
-        Connections connections = new Connections(load, FOR_EVER, FOR_EVER, scheduler);
+        Connections connections = new Connections(load, LONG_TIMEOUT_MILLIS, LONG_TIMEOUT_MILLIS, scheduler);
         TlsPort port = new TlsPort(
-                files.certificates, load, loop, scheduler, meters, (from, why) -> refusals.add(from + " " + why));
+                files.certificates, load, loop, scheduler, meters, (from, reason) -> refusals.add(from + " " + reason));
         server = Futures.await(vertx.createHttpServer(new HttpServerOptions().setHttp2ClearTextEnabled(false))
                 .connectionHandler(connection -> {
                     open.add(connection);
                     connections.opened(connection, mode == TlsMode.OFF ? channel -> {} : port::receive);
                 })
-                .requestHandler(this::answer)
+                .requestHandler(this::respond)
                 .listen(0, "127.0.0.1"));
     }
 
-    private void answer(HttpServerRequest request) {
+    private void respond(HttpServerRequest request) {
         requests.incrementAndGet();
         TlsState state = TlsState.of(request.connection());
         if (state == null && mode == TlsMode.REQUIRED) {
@@ -62,12 +62,12 @@ public final class TlsServer {
                     .end("{\"type\":\"urn:kvorum:problem:tls_required\",\"code\":\"tls_required\"}");
             return;
         }
-        String caller = state == null ? "plain" : name(state.certified());
+        String caller = state == null ? "plain" : describe(state.certified());
         request.body()
                 .onSuccess(body -> request.response().end(Buffer.buffer(caller).appendBuffer(body)));
     }
 
-    private static String name(Certified caller) {
+    private static String describe(Certified caller) {
         return caller == null ? "nobody" : (caller.isOfNode() ? "node " : "client ") + caller.commonName();
     }
 
@@ -76,16 +76,16 @@ public final class TlsServer {
     }
 
     /** Switches the TLS mode, without closing open connections. */
-    public void turn(TlsMode other) {
-        mode = other;
+    public void setMode(TlsMode newMode) {
+        mode = newMode;
     }
 
-    public void hangUp() {
+    public void closeConnections() {
         open.forEach(connection -> Futures.await(connection.close()));
     }
 
     /** Advances the server's clock, and fires one timer if any is due. Both happen asynchronously on the event loop. */
-    public void ringAfter(long millis) {
+    public void advanceAndFireTimer(long millis) {
         loop.runOnContext(now -> {
             clock.advanceMillis(millis);
             scheduler.runOne();

@@ -28,16 +28,16 @@ public final class Topologies {
     }
 
     /** Adds nodes that have applied to join, each configured with the default quorums. */
-    public static Topology applied(Topology before, String joining) {
+    public static Topology withApplicants(Topology before, String joining) {
         Topology after = before;
         for (String id : ids(joining)) {
-            after = after.apply(node(id)).describe(id, Map.of("quorum", Rings.USUAL.text()));
+            after = after.apply(node(id)).describe(id, Map.of("quorum", Rings.DEFAULT_QUORUM.text()));
         }
         return after;
     }
 
     /** Records a requested layout change whose move has not begun. */
-    public static Topology wanting(Topology before, LayoutChange change) {
+    public static Topology withRequestedChange(Topology before, LayoutChange change) {
         return before.adopt(before.layout().wanting(change));
     }
 
@@ -65,7 +65,7 @@ public final class Topologies {
     }
 
     /** Cancels the move in progress. */
-    public static Topology calledOff(Topology moving) {
+    public static Topology withMoveCancelled(Topology moving) {
         return moving.adopt(moving.layout().calledOff());
     }
 }

@@ -22,16 +22,17 @@ public final class Versions {
     }
 
     /** Returns the record after a write that causally follows, and so supersedes, the given one. A null text writes a tombstone. */
-    public static Record after(Record seen, String actor, long millis, String textOrNull) {
-        Versioned before = seen.versioned();
+    public static Record after(Record previous, String actor, long millis, String textOrNull) {
+        Versioned before = previous.versioned();
         Dot dot = new Dot(actor, before.context().get(actor) + 1);
         Value value = textOrNull == null ? null : Value.text(textOrNull);
         HybridTimestamp timestamp = HybridTimestamp.ofMillis(millis);
-        return Record.of(seen.key(), before.write(dot, timestamp, before.context(), value, ConflictPolicy.SIBLINGS));
+        return Record.of(
+                previous.key(), before.write(dot, timestamp, before.context(), value, ConflictPolicy.SIBLINGS));
     }
 
     /** Returns the record after the first write of a key with a TTL. */
-    public static Record ending(String key, String actor, long millis, String text, long ttlMillis) {
+    public static Record expiring(String key, String actor, long millis, String text, long ttlMillis) {
         return Record.of(
                 key,
                 Versioned.empty()
@@ -45,13 +46,13 @@ public final class Versions {
     }
 
     /** Returns the record as a future build might write it, with an unknown attribute on the key and on each sibling. */
-    public static Record attributed(Record record, String text) {
-        Versioned bare = record.versioned();
+    public static Record withUnknownAttributes(Record record, String text) {
+        Versioned original = record.versioned();
         Attributes unknown = Attributes.of(Map.of("unheardOf", text));
-        List<Sibling> siblings = bare.siblings().stream()
+        List<Sibling> siblings = original.siblings().stream()
                 .map(sibling -> new Sibling(sibling.dot(), sibling.timestamp(), sibling.value(), unknown))
                 .toList();
-        return Record.of(record.key(), Versioned.of(bare.context(), siblings, unknown));
+        return Record.of(record.key(), Versioned.of(original.context(), siblings, unknown));
     }
 
     /** Returns the first value as text, or null if there is none. */
@@ -62,7 +63,7 @@ public final class Versions {
     }
 
     /** Merges two records, and keeps concurrent writes as siblings. */
-    public static Record beside(Record one, Record other) {
+    public static Record mergedAsSiblings(Record one, Record other) {
         return Record.of(one.key(), one.versioned().merge(other.versioned(), ConflictPolicy.SIBLINGS));
     }
 

@@ -19,7 +19,7 @@ public final class VirtualTime {
     }
 
     /** Returns a deadline the given delay from now, in nanoseconds of the monotonic clock. */
-    public long nanosIn(long millis) {
+    public long deadlineAfter(long millis) {
         return clock.nanoTime() + millis * 1_000_000;
     }
 
@@ -40,14 +40,14 @@ public final class VirtualTime {
      *
      * @return false if the timeout expired first
      */
-    public boolean runUntil(BooleanSupplier condition, long longestMillis) {
-        for (long passed = 0; ; passed++) {
+    public boolean runUntil(BooleanSupplier condition, long timeoutMillis) {
+        for (long elapsedMillis = 0; ; elapsedMillis++) {
             do {
                 if (condition.getAsBoolean()) {
                     return true;
                 }
             } while (scheduler.runOne());
-            if (passed == longestMillis) {
+            if (elapsedMillis == timeoutMillis) {
                 return false;
             }
             clock.advanceMillis(1);
@@ -55,7 +55,7 @@ public final class VirtualTime {
     }
 
     /** Returns the number of pending timers. Any that remain after all work has completed are leaks. */
-    public int timers() {
-        return scheduler.waiting();
+    public int pendingTimers() {
+        return scheduler.pendingTasks();
     }
 }

@@ -44,7 +44,7 @@ final class WebClients {
     /** Returns a client with its own connection pool, which takes its trust store and certificate from the context. */
     static WebClient overTls(SSLContext context) {
         WebClientOptions options = new WebClientOptions();
-        options.setSslEngineOptions(new GivenContext(context));
+        options.setSslEngineOptions(new FixedContextOptions(context));
         return create(options);
     }
 
@@ -77,17 +77,17 @@ final class WebClients {
      * @throws SocketTimeoutException if the timeout expires
      * @throws IOException on any other network error, such as a {@link java.net.ConnectException}
      */
-    static HttpResponse<Buffer> send(HttpRequest<Buffer> request, String body, Duration patience) throws IOException {
-        CompletableFuture<HttpResponse<Buffer>> answer = new CompletableFuture<>();
-        LOOP.runOnContext(now -> Future.succeededFuture(request.idleTimeout(patience.toMillis()))
+    static HttpResponse<Buffer> send(HttpRequest<Buffer> request, String body, Duration timeout) throws IOException {
+        CompletableFuture<HttpResponse<Buffer>> response = new CompletableFuture<>();
+        LOOP.runOnContext(now -> Future.succeededFuture(request.idleTimeout(timeout.toMillis()))
                 .compose(timed -> timed.sendBuffer(body == null ? null : Buffer.buffer(body)))
-                .timeout(patience.toMillis(), TimeUnit.MILLISECONDS)
-                .onComplete(answer::complete, answer::completeExceptionally));
+                .timeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .onComplete(response::complete, response::completeExceptionally));
         try {
-            return answer.get();
+            return response.get();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof TimeoutException) {
-                throw new SocketTimeoutException("No response within " + patience);
+                throw new SocketTimeoutException("No response within " + timeout);
             }
             throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
         } catch (InterruptedException e) {
@@ -102,10 +102,10 @@ final class WebClients {
     }
 
     /** Makes Vert.x use an existing {@link SSLContext}. */
-    private static final class GivenContext extends SSLEngineOptions {
+    private static final class FixedContextOptions extends SSLEngineOptions {
         private final SSLContext context;
 
-        GivenContext(SSLContext context) {
+        FixedContextOptions(SSLContext context) {
             this.context = context;
         }
 

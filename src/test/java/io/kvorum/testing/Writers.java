@@ -1,6 +1,6 @@
 package io.kvorum.testing;
 
-import io.kvorum.testing.NodeApi.Answer;
+import io.kvorum.testing.NodeApi.Response;
 import java.time.Duration;
 import java.util.List;
 
@@ -28,21 +28,22 @@ public final class Writers implements AutoCloseable {
         for (int i = 0; i < perNode * nodes.size(); i++) {
             NodeApi node = nodes.get(i % nodes.size());
             String client = prefix + "/" + i;
-            writers.load.repeatWhile(turn -> writers.write(client, node, turn).status() != Answer.NOT_SENT);
+            writers.load.startWorkerWhile(
+                    iteration -> writers.write(client, node, iteration).status() != Response.NOT_SENT);
         }
         return writers;
     }
 
-    private Answer write(String client, NodeApi node, int turn) {
-        String key = client + (turn % 4 == 0 ? "/new" + turn : "/over" + turn % OVERWRITTEN_KEYS);
-        String value = client + "=" + turn;
-        Answer answer = node.put(key, value);
-        writes.record(key, value, answer);
-        return answer;
+    private Response write(String client, NodeApi node, int iteration) {
+        String key = client + (iteration % 4 == 0 ? "/new" + iteration : "/over" + iteration % OVERWRITTEN_KEYS);
+        String value = client + "=" + iteration;
+        Response response = node.put(key, value);
+        writes.record(key, value, response);
+        return response;
     }
 
     public void awaitAcknowledgements(int more) {
-        load.awaitMore("acknowledged writes", writes::acknowledgements, more);
+        load.awaitIncrease("acknowledged writes", writes::acknowledgements, more);
     }
 
     /** Stops the clients, and waits until all responses are recorded. */

@@ -34,7 +34,7 @@ class ScrapedStateTest {
     @Tag("long")
     void a_peer_that_went_down_is_seen_by_other_threads() throws InterruptedException {
         PeerHealth health = new PeerHealth(new Backoff(100, 1_000, () -> 0));
-        Threads.requireSeen(
+        Threads.assertVisible(
                 () -> {
                     while (health.reachable()) {}
                 },
@@ -45,9 +45,9 @@ class ScrapedStateTest {
     @Tag("long")
     void a_topology_that_took_force_is_seen_by_other_threads() throws InterruptedException {
         Topology initial = Topology.initial(List.of(new Member("node1", "127.0.0.1:1")));
-        Membership membership = new Membership(initial, Rings.USUAL, 1, topology -> Future.succeededFuture());
+        Membership membership = new Membership(initial, Rings.DEFAULT_QUORUM, 1, topology -> Future.succeededFuture());
         long before = initial.epoch();
-        Threads.requireSeen(
+        Threads.assertVisible(
                 () -> {
                     while (membership.topology().epoch() == before) {}
                 },
@@ -73,7 +73,7 @@ class ScrapedStateTest {
         Record record = Versions.first("key", "node1@a", 1_000, "value");
         hintedHandoff.add("node2", record);
         AtomicBoolean done = new AtomicBoolean();
-        Threads.together(2, number -> {
+        Threads.runConcurrently(2, number -> {
             if (number == 0) {
                 for (int round = 0; round < ROUNDS; round++) {
                     hintedHandoff.add("node2", record);

@@ -107,13 +107,13 @@ class NodeCertificatesTest {
                 authority.node("node1", builder -> builder.subject("CN=node2").addSanDnsName("localhost"));
             case "host" -> authority.node("node1", builder -> builder.addSanDnsName("elsewhere"));
             case "signer" -> {
-                Issued foreign = authority.namesake().node("node1");
+                Issued foreign = authority.impostor().node("node1");
                 Files.writeString(old.certificate(), Files.readString(foreign.certificate()));
                 Files.writeString(old.key(), Files.readString(foreign.key()));
             }
             default ->
                 Files.writeString(
-                        authority.file(), Files.readString(authority.namesake().file()));
+                        authority.file(), Files.readString(authority.impostor().file()));
         }
 
         try (LoggedLines stale = LoggedLines.of(FileWatch.class.getName())) {

@@ -86,8 +86,8 @@ class AttributesTest {
         Attributes one = Attributes.of(Map.of("promised", less, "a", "1"));
         Attributes other = Attributes.of(Map.of("promised", greater, "b", "2"));
         Attributes both = Attributes.of(Map.of("promised", greater, "a", "1", "b", "2"));
-        assertThat(one.join(other)).isEqualTo(both);
-        assertThat(other.join(one)).isEqualTo(both);
+        assertThat(one.merge(other)).isEqualTo(both);
+        assertThat(other.merge(one)).isEqualTo(both);
     }
 
     @Test

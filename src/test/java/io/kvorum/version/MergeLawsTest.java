@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Merge is a join over the states that a cluster can reach: everything else relies on these laws. */
 class MergeLawsTest {
-    private static final int CASES = Coverage.deeper(2_000, 10_000);
+    private static final int CASES = Coverage.byDepth(2_000, 10_000);
 
     private static ReplicaSimulation simulate(Random random, ConflictPolicy policy) {
         return new ReplicaSimulation(random, policy).run(3 + random.nextInt(25));

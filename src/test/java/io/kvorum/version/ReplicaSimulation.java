@@ -101,7 +101,7 @@ final class ReplicaSimulation {
         Attributes more = RandomRecords.attributes(random);
         if (!more.isEmpty()) {
             attributes.add(more);
-            Attributes joined = state.attributes().join(more);
+            Attributes joined = state.attributes().merge(more);
             keep(replica, Versioned.of(state.context(), state.siblings(), joined));
         }
     }

@@ -210,7 +210,7 @@ public final class BackupCommand extends ClientCommand {
     }
 
     private String summary() {
-        return "backed up " + Writing.keys(written) + Writing.under(prefix)
+        return "backed up " + KeyImport.formatKeyCount(written) + KeyImport.formatPrefix(prefix)
                 + (incomplete ? ", as a partial backup" : "");
     }
 
@@ -238,14 +238,14 @@ public final class BackupCommand extends ClientCommand {
     /**
      * Writes one backup to the destination.
      *
-     * @param goOn a sentence that tells the user what to do after an interruption
+     * @param resumeHint a sentence that tells the user what to do after an interruption
      */
-    private void backUp(ClusterCalls cluster, String goOn, Destination destination) throws IOException {
+    private void backUp(ClusterCalls cluster, String resumeHint, Destination destination) throws IOException {
         cluster.whenPartial(() -> {
             throw new CliException(
                     Exit.ERROR,
                     FailureCode.FORBIDDEN.code(),
-                    "This account can read only some of the keys" + Writing.under(prefix)
+                    "This account can read only some of the keys" + KeyImport.formatPrefix(prefix)
                             + ". Use an account that can read all of them (created with --read '" + prefix
                             + "'), or limit the backup with " + (prefix.isEmpty() ? "--prefix" : "a longer --prefix"));
         });
@@ -253,7 +253,7 @@ public final class BackupCommand extends ClientCommand {
             cluster.acceptTooFewReplicas();
         }
         String now = Instant.ofEpochMilli(new SystemClock().wallMillis()).toString();
-        try (Progress progress = new Progress(console(), this::share, goOn)) {
+        try (Progress progress = new Progress(console(), this::share, resumeHint)) {
             BackupRun run = new BackupRun(cluster, cluster, prefix, progress);
             BackupDigest.Kind digest =
                     directory != null && run.hasVersions() ? BackupDigest.Kind.XXH3 : BackupDigest.Kind.SHA_256;
@@ -272,7 +272,7 @@ public final class BackupCommand extends ClientCommand {
             try {
                 destination.take(new NewBackup(header, compress, run.hasVersions(), pace, content));
             } catch (IOException e) {
-                if (goOn.equals(CONTINUE) && keysSoFar.getAsLong() > 0) {
+                if (resumeHint.equals(CONTINUE) && keysSoFar.getAsLong() > 0) {
                     // Progress would offer to resume a file that is gone.
                     progress.done();
                     progress.warn(DELETED + (directory == null ? "" : KEEP_FREES_NOTHING));
@@ -280,7 +280,7 @@ public final class BackupCommand extends ClientCommand {
                 throw e;
             }
             if (written == 0 && !prefix.isEmpty()) {
-                progress.warn("there are no keys" + Writing.under(prefix));
+                progress.warn("there are no keys" + KeyImport.formatPrefix(prefix));
             }
         }
     }

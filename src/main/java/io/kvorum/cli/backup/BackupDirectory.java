@@ -214,7 +214,8 @@ final class BackupDirectory {
                 .skip(1)
                 .filter(backup -> !expired.contains(backup))
                 .forEach(backup -> warn.accept("not removing " + backup.name() + " ("
-                        + Writing.keys(backup.keys()) + ") because the number of keys dropped by more than half after"
+                        + KeyImport.formatKeyCount(backup.keys())
+                        + ") because the number of keys dropped by more than half after"
                         + " it was taken. If that was intended, delete the file manually"));
         warnOfOtherOrigins(older, added, warn);
     }

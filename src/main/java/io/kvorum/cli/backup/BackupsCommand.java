@@ -92,8 +92,9 @@ public final class BackupsCommand {
         private void verify(String file) throws IOException {
             try (Input input = Input.open(file, console)) {
                 BackupReader backup = new BackupReader(input.stream());
-                console.println("verified " + Writing.keys(backup.verify()) + Writing.under(backup.prefix())
-                        + ", backed up at " + backup.header().created());
+                console.println("verified " + KeyImport.formatKeyCount(backup.verify())
+                        + KeyImport.formatPrefix(backup.prefix()) + ", backed up at "
+                        + backup.header().created());
                 if (backup.isIncomplete()) {
                     throw CliException.incomplete("The backup is partial");
                 }

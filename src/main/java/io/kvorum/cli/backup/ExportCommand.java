@@ -108,7 +108,7 @@ public final class ExportCommand extends ClientCommand {
             if (begin.firstKey() != null) {
                 warnOfEarlierKeys(cluster, begin.firstKey());
             }
-            console().println("exported " + Writing.keys(keys));
+            console().println("exported " + KeyImport.formatKeyCount(keys));
         }
     }
 
@@ -131,11 +131,11 @@ public final class ExportCommand extends ClientCommand {
         // A resumed export does not know how many keys the file already has.
         Future<Long> total =
                 console().watched() && after == null ? cluster.count(prefix) : Future.failedFuture("not counted");
-        String goOn = file.equals(STANDARD_OUTPUT)
+        String resumeHint = file.equals(STANDARD_OUTPUT)
                 ? "The last line of the output may be incomplete"
                 : "Run the same command with --resume to continue";
         try (Progress progress = new Progress(
-                console(), keys -> total.succeeded() ? (double) keys / total.result() : Double.NaN, goOn)) {
+                console(), keys -> total.succeeded() ? (double) keys / total.result() : Double.NaN, resumeHint)) {
             long keys = run(new ExportRun(cluster, progress), progress, after, sink);
             progress.done();
             return keys;

@@ -102,7 +102,7 @@ public final class ImportCommand extends ClientCommand {
             discover.applyTo(cluster, console());
             try (Input input = Input.open(file, console());
                     Items items = new ExpiryItems(Formats.open(input.stream(), options), zone, unit)) {
-                ImportRun run = Writing.write(
+                ImportRun run = KeyImport.write(
                         cluster, console(), input, items, Mode.PUT, "It is safe to run the same command again");
                 if (run.foundNothing()) {
                     // This is not an error, because exporting an empty cluster produces an empty file.
@@ -110,7 +110,7 @@ public final class ImportCommand extends ClientCommand {
                             .tell("warning: " + Input.name(file)
                                     + " contains no keys. Check the command that produced the data");
                 }
-                console().println("imported " + Writing.outcome(run, ""));
+                console().println("imported " + KeyImport.summary(run, ""));
             }
         }));
     }

@@ -225,12 +225,13 @@ public final class RestoreCommand extends ClientCommand {
             requireEmpty(cluster.firstKey(scope), scope);
         }
         ImportRun run = dryRun
-                ? Writing.write(cluster, console(), input, backup, Mode.DRY_RUN, "Nothing was written")
+                ? KeyImport.write(cluster, console(), input, backup, Mode.DRY_RUN, "Nothing was written")
                 : write(cluster, backup, source, scope, passes);
         if (prefix != null && run.foundNothing()) {
-            console().tell("warning: the backup has no keys" + Writing.under(prefix));
+            console().tell("warning: the backup has no keys" + KeyImport.formatPrefix(prefix));
         }
-        String summary = dryRun ? Writing.forecast(run, scope, missingOnly) : "restored " + Writing.outcome(run, scope);
+        String summary =
+                dryRun ? KeyImport.dryRunSummary(run, scope, missingOnly) : "restored " + KeyImport.summary(run, scope);
         console().println(summary + coverage(run, backup, scope));
         // With a pipe, this is known only after the last line.
         if (backup.isIncomplete() && !partial) {
@@ -247,9 +248,9 @@ public final class RestoreCommand extends ClientCommand {
                     resume ? compare(cluster, restore, source, scope, passes) : new RestoredEntries();
             Mode mode = mode();
             ImportRun run = restore.write(backup, restored, mode, new SystemClock(), passes.follow(backup, restore));
-            Writing.warnOfMissingSiblings(
+            KeyImport.warnOfMissingSiblings(
                     run, progress::warn, isFile(file) ? "add --resume" : "name the backup's file and add --resume");
-            Writing.finish(run, mode, backup, progress);
+            KeyImport.finish(run, mode, backup, progress);
             return run;
         }
     }
@@ -283,7 +284,8 @@ public final class RestoreCommand extends ClientCommand {
                     });
             if (restored.count() > 0) {
                 console()
-                        .tell("resuming: the cluster already has " + Writing.keys(restored.count()) + " of the backup");
+                        .tell("resuming: the cluster already has " + KeyImport.formatKeyCount(restored.count())
+                                + " of the backup");
             }
             return restored;
         }
@@ -291,7 +293,7 @@ public final class RestoreCommand extends ClientCommand {
 
     private static String narrower(String wanted, String held) throws IOException {
         if (!wanted.startsWith(held) && !held.startsWith(wanted)) {
-            throw new IOException("the backup contains only keys" + Writing.under(held)
+            throw new IOException("the backup contains only keys" + KeyImport.formatPrefix(held)
                     + ", so nothing matches --prefix \"" + wanted + "\"");
         }
         return wanted.startsWith(held) ? wanted : held;
@@ -300,7 +302,7 @@ public final class RestoreCommand extends ClientCommand {
     private static void requireEmpty(KeyPage first, String scope) {
         if (!first.entries().isEmpty()) {
             throw notEmpty(
-                    "The cluster already has keys" + Writing.under(scope),
+                    "The cluster already has keys" + KeyImport.formatPrefix(scope),
                     ". To continue an interrupted restore, use --resume");
         }
         if (first.partial()) {

@@ -32,7 +32,7 @@ final class SetAsideRestore {
                     + (dryRun ? "Use --prefix or --key to restore only those you need" : "Restoring all of them"));
         }
         Mode mode = dryRun ? Mode.DRY_RUN : asSiblings ? Mode.AS_SIBLINGS : Mode.MISSING_ONLY;
-        ImportRun run = Writing.write(
+        ImportRun run = KeyImport.write(
                 cluster,
                 console,
                 input,
@@ -40,12 +40,13 @@ final class SetAsideRestore {
                 mode,
                 dryRun ? "Nothing was written" : "It is safe to run the same command again",
                 dryRun);
-        Writing.warnOfMissingSiblings(run, sentence -> console.tell("warning: " + sentence), "use --as-siblings");
+        KeyImport.warnOfMissingSiblings(run, sentence -> console.tell("warning: " + sentence), "use --as-siblings");
         notFound.forEach(key -> console.tell("warning: the file does not contain " + KeySpelling.of(key)));
         if (keys.isEmpty() && run.foundNothing()) {
-            console.tell("warning: the file has no keys" + Writing.under(prefix));
+            console.tell("warning: the file has no keys" + KeyImport.formatPrefix(prefix));
         }
-        console.println(dryRun ? Writing.forecast(run, prefix, true) : "restored " + Writing.outcome(run, prefix));
+        console.println(
+                dryRun ? KeyImport.dryRunSummary(run, prefix, true) : "restored " + KeyImport.summary(run, prefix));
     }
 
     private boolean isWanted(String key) {

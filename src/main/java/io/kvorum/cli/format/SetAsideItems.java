@@ -130,7 +130,7 @@ public final class SetAsideItems implements Items {
     }
 
     private static String put(String key, Sibling value) {
-        FastJson json = new FastJson(ValueJson.room(value.value()));
+        FastJson json = new FastJson(ValueJson.estimateSize(value.value()));
         json.put('{');
         json.putMember(RequestFields.KEY.name(), key);
         ValueJson.putInRequest(json, value.value(), value.value().contentType());

@@ -1,6 +1,6 @@
 package io.kvorum.cli.keys;
 
-import io.kvorum.cli.backup.Writing;
+import io.kvorum.cli.backup.KeyImport;
 import io.kvorum.cli.command.CliException;
 import io.kvorum.cli.command.ClientCommand;
 import io.kvorum.cli.command.ExitStatusHelp;
@@ -162,7 +162,7 @@ public final class DeleteCommand extends ClientCommand {
                                     ? new JsonObject()
                                             .put("deleted", deletion.count())
                                             .encodePrettily()
-                                    : "deleted " + Writing.keys(deletion.count()));
+                                    : "deleted " + KeyImport.formatKeyCount(deletion.count()));
             if (prefix != null && deletion.count() == 0) {
                 Slips.patternHint(prefix).ifPresent(console()::tell);
             }
@@ -171,7 +171,7 @@ public final class DeleteCommand extends ClientCommand {
     }
 
     private void ask(long count) {
-        String keys = Writing.keys(count) + (all ? "" : " with the prefix \"" + prefix + "\"");
+        String keys = KeyImport.formatKeyCount(count) + (all ? "" : " with the prefix \"" + prefix + "\"");
         if (count > 0 && !console().agrees("Delete " + keys + "?")) {
             throw new CliException(Exit.ERROR, "not_confirmed", "Nothing was deleted");
         }

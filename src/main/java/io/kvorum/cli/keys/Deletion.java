@@ -1,6 +1,6 @@
 package io.kvorum.cli.keys;
 
-import io.kvorum.cli.backup.Writing;
+import io.kvorum.cli.backup.KeyImport;
 import io.kvorum.cli.command.CheckedServers;
 import io.kvorum.cli.command.CliException;
 import io.kvorum.cli.command.CommandSession;
@@ -53,7 +53,7 @@ final class Deletion {
                     : new CliException(
                             Failures.exitStatus(failure),
                             Failures.name(failure),
-                            "Failed after deleting " + Writing.keys(count) + ": " + failure.detail());
+                            "Failed after deleting " + KeyImport.formatKeyCount(count) + ": " + failure.detail());
         }
     }
 

@@ -17,7 +17,7 @@ public final class Progress implements Report, AutoCloseable {
     private final Console console;
     private final boolean watched;
     private final LongToDoubleFunction part;
-    private final String goOn;
+    private final String resumeHint;
     private final Clock clock;
     private final long begun;
     private final Thread farewell = new Thread(this::stopped);
@@ -38,17 +38,17 @@ public final class Progress implements Report, AutoCloseable {
      * Starts reporting.
      *
      * @param part maps the number of finished keys to the fraction done, from 0 to 1, or NaN if unknown
-     * @param goOn a sentence that tells the user what to do after an interruption
+     * @param resumeHint a sentence that tells the user what to do after an interruption
      */
-    public Progress(Console console, LongToDoubleFunction part, String goOn) {
-        this(console, part, goOn, new SystemClock());
+    public Progress(Console console, LongToDoubleFunction part, String resumeHint) {
+        this(console, part, resumeHint, new SystemClock());
     }
 
-    Progress(Console console, LongToDoubleFunction part, String goOn, Clock clock) {
+    Progress(Console console, LongToDoubleFunction part, String resumeHint, Clock clock) {
         this.console = console;
         this.watched = console.watched();
         this.part = part;
-        this.goOn = goOn;
+        this.resumeHint = resumeHint;
         this.clock = clock;
         this.begun = clock.nanoTime();
         this.drawn = begun;
@@ -141,7 +141,7 @@ public final class Progress implements Report, AutoCloseable {
     private void stopped() {
         clear();
         if (keys > 0) {
-            console.tell(String.format(Locale.ROOT, "stopped after %,d keys. %s", keys, goOn));
+            console.tell(String.format(Locale.ROOT, "stopped after %,d keys. %s", keys, resumeHint));
         }
     }
 

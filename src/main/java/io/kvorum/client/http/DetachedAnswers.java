@@ -58,7 +58,7 @@ public final class DetachedAnswers {
 
     /** Rebuilds the response as a node would send it in JSON. */
     private static JsonObject inJson(JsonObject line, Value value, String etag) {
-        FastJson json = new FastJson(ENVELOPE + ValueJson.room(value));
+        FastJson json = new FastJson(ENVELOPE + ValueJson.estimateSize(value));
         json.put('{');
         json.putMember("key", line.getString("key"));
         ValueJson.putInAnswer(json, value);

@@ -65,7 +65,7 @@ public final class HttpRequests {
                 headers.put(field.header(), text);
             }
         });
-        if (!operation.isOfKey()) {
+        if (!operation.isSingleKey()) {
             return new HttpCall<>(HttpMethod.GET, "/kv", query, headers, null, false, parser);
         }
         Buffer body = null;
@@ -107,7 +107,7 @@ public final class HttpRequests {
     }
 
     private static Buffer around(Value value, JsonObject options) {
-        FastJson json = new FastJson(ENVELOPE + ValueJson.room(value));
+        FastJson json = new FastJson(ENVELOPE + ValueJson.estimateSize(value));
         json.put('{');
         ValueJson.putInRequest(json, value, Requests.contentType(value));
         for (Map.Entry<String, Object> option : options) {

@@ -182,7 +182,9 @@ public final class Answers {
      */
     public static KvClientException failure(JsonObject problem, int status, boolean write, String requestId) {
         String code = textOr(problem, "code", "");
-        int found = problem.getValue("status") instanceof Integer said && said >= 400 && said < 600 ? said : status;
+        int found = problem.getValue("status") instanceof Integer reported && reported >= 400 && reported < 600
+                ? reported
+                : status;
         String title = textOr(problem, "title", "The server returned an error with no details");
         String detail = textOr(problem, "detail", title);
         Failure failure = new Failure(code, found, detail, textOr(problem, "requestId", requestId), null);
@@ -227,9 +229,9 @@ public final class Answers {
      * says so, because a proxy's bare 502 or 503 may hide a write that arrived.
      */
     private static Outcome outcome(JsonObject problem, String code, int status) {
-        String said = textOr(problem, "outcome", "");
+        String reported = textOr(problem, "outcome", "");
         for (Outcome outcome : Outcome.values()) {
-            if (outcome.wireName().equals(said)) {
+            if (outcome.wireName().equals(reported)) {
                 return outcome;
             }
         }

@@ -69,7 +69,7 @@ public final class BatchItems {
     public static byte[] json(KvRequest request, RequestOptions attempt, Long timeoutMs) {
         Value value = request.value();
         FastJson json = new FastJson(
-                ENVELOPE + request.key().length() + ValueJson.room(value) + (attempt.isEmpty() ? 0 : ID_BYTES));
+                ENVELOPE + request.key().length() + ValueJson.estimateSize(value) + (attempt.isEmpty() ? 0 : ID_BYTES));
         json.put(OP);
         json.putText(request.operation().wireName());
         json.put(KEY);
@@ -96,9 +96,9 @@ public final class BatchItems {
      */
     private static void putAttempt(FastJson json, RequestOptions attempt) {
         for (RequestField<?> field : ATTEMPT_FIELDS) {
-            Object said = attempt.get(field);
-            if (said != null) {
-                json.putMember(field.name(), said);
+            Object fieldValue = attempt.get(field);
+            if (fieldValue != null) {
+                json.putMember(field.name(), fieldValue);
             }
         }
     }

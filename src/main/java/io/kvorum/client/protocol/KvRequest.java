@@ -125,16 +125,16 @@ public record KvRequest(Operation operation, String key, Value value, RequestOpt
 
     /** Whether the request is a get or a take, for which an absent value is a result and not a failure. */
     public boolean findsValue() {
-        return operation == Operation.GET || options.has(RequestFields.TAKE);
+        return operation == Operation.GET || options.isTrue(RequestFields.TAKE);
     }
 
     /** Whether the request needs a Paxos round because it is a conditional write, an add or a take. */
     public boolean needsRound() {
         return operation.isWrite()
-                && (options.says(RequestFields.IF_MATCH)
-                        || options.says(RequestFields.IF_NONE_MATCH)
-                        || options.says(RequestFields.ADD)
-                        || options.has(RequestFields.TAKE));
+                && (options.contains(RequestFields.IF_MATCH)
+                        || options.contains(RequestFields.IF_NONE_MATCH)
+                        || options.contains(RequestFields.ADD)
+                        || options.isTrue(RequestFields.TAKE));
     }
 
     /** Classifies a write for the rules on retries. */
@@ -143,7 +143,9 @@ public record KvRequest(Operation operation, String key, Value value, RequestOpt
         return new WriteKind(
                 plain,
                 plain && operation != Operation.PATCH && !Expiry.KEEP.equals(options.get(RequestFields.TTL)),
-                options.says(RequestFields.W) ? written().get(RequestFields.W).toString() : null);
+                options.contains(RequestFields.W)
+                        ? written().get(RequestFields.W).toString()
+                        : null);
     }
 
     KvRequest and(RequestOptions more) {
@@ -156,7 +158,7 @@ public record KvRequest(Operation operation, String key, Value value, RequestOpt
      * @throws RejectedException if the context is malformed and could not be sent as a header
      */
     public Map<RequestField<?>, Object> written() {
-        Map<RequestField<?>, Object> written = options.written(key);
+        Map<RequestField<?>, Object> written = options.encode(key);
         if (written.get(RequestFields.CONTEXT) instanceof String context && !Requests.fitsHeader(context)) {
             throw Exceptions.rejected(Failure.of(
                     FailureCode.INVALID_CONTEXT,

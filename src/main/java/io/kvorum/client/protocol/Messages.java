@@ -20,7 +20,7 @@ public final class Messages {
     public static JsonObject of(KvRequest request) {
         Value value = request.value();
         JsonObject message = value != null && value.isJson() ? new DocumentMessage(value.bytes()) : new JsonObject();
-        if (request.operation().isOfKey()) {
+        if (request.operation().isSingleKey()) {
             Keys.check(request.key());
             message.put(RequestFields.KEY.name(), request.key());
         }

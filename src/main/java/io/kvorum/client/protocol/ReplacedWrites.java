@@ -24,6 +24,6 @@ public final class ReplacedWrites {
                 request.operation() == Operation.DELETE
                         ? AnswerJson.deleted(answer, context)
                         : AnswerJson.writtenWithETag(
-                                answer, context, request.options().has(RequestFields.RETURN_BODY)));
+                                answer, context, request.options().isTrue(RequestFields.RETURN_BODY)));
     }
 }

@@ -76,7 +76,8 @@ final class CallAttempt implements Outbox.Call {
     }
 
     void begin() {
-        if (transport.endpoints().isSilent(endpoint) || (call.payload.wantsIds() && transport.observer().needsTimeProbe(endpoint))) {
+        if (transport.endpoints().isSilent(endpoint)
+                || (call.payload.wantsIds() && transport.observer().needsTimeProbe(endpoint))) {
             transport.pools().probeBeforeCall(endpoint).onComplete(this::probed, this::failed);
         } else {
             connect();

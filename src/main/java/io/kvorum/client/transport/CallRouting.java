@@ -124,7 +124,10 @@ final class CallRouting {
         long age = attempt.ageMillis() - attempt.uploadMillis;
         if (attempt.download == null) {
             // The response may be queued behind a large download.
-            age = Math.min(age, NANOSECONDS.toMillis(transport.nowNanos() - transport.downloads().lastSaturatedNanos()));
+            age = Math.min(
+                    age,
+                    NANOSECONDS.toMillis(
+                            transport.nowNanos() - transport.downloads().lastSaturatedNanos()));
         }
         // With one connection, a hedge would overtake earlier calls.
         if (transport.options().connections() == 1) {

@@ -1,7 +1,6 @@
 package io.kvorum.client.transport;
 
 import io.kvorum.client.KvClientOptions;
-import io.kvorum.client.connection.Authorization;
 import io.kvorum.client.connection.ClientTls;
 import io.kvorum.client.connection.Connector;
 import io.kvorum.client.connection.Endpoint;

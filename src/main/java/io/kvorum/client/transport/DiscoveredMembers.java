@@ -112,14 +112,17 @@ final class DiscoveredMembers {
         long millis = transport.options().timeout().toMillis();
         String requestId = HttpTransport.newRequestId();
         RequestOptions options = transport
-                .pools().requestOptions(member, call.method(), call.path(), requestId)
+                .pools()
+                .requestOptions(member, call.method(), call.path(), requestId)
                 .setConnectTimeout(millis)
                 .setIdleTimeout(millis);
         call.headers().forEach(options::putHeader);
         // Any thread may start a refresh, but Web Client is confined to a context. A closed client throws inside
         // compose.
         return nextTurn()
-                .compose(now -> transport.pools().sendWithWebClient(opened -> transport.pools().request(member, opened), options, null))
+                .compose(now -> transport
+                        .pools()
+                        .sendWithWebClient(opened -> transport.pools().request(member, opened), options, null))
                 .compose(response -> response.statusCode() == 200
                         ? Future.succeededFuture(call.parser()
                                 .apply(HttpCall.Answer.of(200, response.headers(), response.body(), requestId)))

@@ -43,7 +43,7 @@ final class Download {
     }
 
     /** Whether the body is so large and slow that other responses are probably queued behind it. */
-    boolean fillsLine() {
+    boolean saturatesLink() {
         return bytes >= LARGE_BYTES && lastNanos - begunNanos >= SLOW_NANOS;
     }
 

@@ -45,21 +45,20 @@ final class Downloads {
     }
 
     IOException bodyTooLarge() {
-        return new IOException(
-                "the body exceeds the client's limit of " + maxBodyBytes + " bytes (maxAnswerBytes)");
+        return new IOException("the body exceeds the client's limit of " + maxBodyBytes + " bytes (maxAnswerBytes)");
     }
 
     /** Records the arrival of a chunk of a response body. */
     void recordChunk(Endpoint endpoint, Download download, int bytes) {
         long now = clock.nanoTime();
         download.arrived(bytes, now);
-        if (download.fillsLine()) {
+        if (download.saturatesLink()) {
             lastSaturatedNanos = now;
             endpoints.stats(endpoint).heard(now);
         }
     }
 
-    /** When data last arrived for a response that {@linkplain Download#fillsLine saturates the link}. */
+    /** When data last arrived for a response that {@linkplain Download#saturatesLink saturates the link}. */
     long lastSaturatedNanos() {
         return lastSaturatedNanos;
     }

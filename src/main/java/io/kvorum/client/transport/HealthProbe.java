@@ -52,7 +52,10 @@ final class HealthProbe {
         Promise<Report> own = VertxContexts.promise(transport.vertx().getOrCreateContext());
         used.report.future().onComplete(own);
         if (used.equals(fresh)) {
-            transport.pools().countPooled(endpoint, send(connect, endpoint, millis)).onComplete(fresh.report);
+            transport
+                    .pools()
+                    .countPooled(endpoint, send(connect, endpoint, millis))
+                    .onComplete(fresh.report);
         }
         return own.future();
     }
@@ -76,7 +79,8 @@ final class HealthProbe {
         long sentNanos = transport.nowNanos();
         request.exceptionHandler(toldElsewhere -> {})
                 .send()
-                .compose(response -> transport.pools().verifyCluster(endpoint, response).onFailure(report::tryFail))
+                .compose(response ->
+                        transport.pools().verifyCluster(endpoint, response).onFailure(report::tryFail))
                 .compose(response -> {
                     transport.observer().observe(endpoint, response.headers(), sentNanos);
                     if (response.statusCode() == 200) {

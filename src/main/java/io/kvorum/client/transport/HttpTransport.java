@@ -82,7 +82,13 @@ public final class HttpTransport {
 
     /** Creates a transport whose calls try each endpoint at most {@code maxRounds} times. */
     public HttpTransport(Vertx vertx, KvClientOptions options, int maxRounds) {
-        this(vertx, options, maxRounds, ClientClock.SYSTEM, new ContextTimers(vertx), own -> new VertxScheduler(vertx, own, ClientClock.SYSTEM));
+        this(
+                vertx,
+                options,
+                maxRounds,
+                ClientClock.SYSTEM,
+                new ContextTimers(vertx),
+                own -> new VertxScheduler(vertx, own, ClientClock.SYSTEM));
     }
 
     /**
@@ -164,7 +170,7 @@ public final class HttpTransport {
      * Sends a read or write of one key, which may share a batch with other calls. The result completes on the caller's
      * context.
      */
-    public <T> Future<T> sendOfKey(KvRequest request, Function<HttpCall.Answer, T> reader) {
+    public <T> Future<T> sendKeyRequest(KvRequest request, Function<HttpCall.Answer, T> reader) {
         boolean fitsBatch = batchContext != null
                 && BatchItems.fits(request)
                 && !(request.operation() == Operation.GET && readSizes.areLarge());
@@ -196,7 +202,7 @@ public final class HttpTransport {
     }
 
     /** Sends a request to the given endpoint only, without failover. */
-    <T> Future<T> ask(Endpoint endpoint, HttpCall<T> call) {
+    <T> Future<T> sendWithoutFailover(Endpoint endpoint, HttpCall<T> call) {
         Payload<T> once = new SinglePayload<>(call, Payload.Policy.ONCE);
         return start(new RetryingCall<>(this, once, timers, null, options.timeout(), null, List.of(endpoint)));
     }
@@ -298,7 +304,7 @@ public final class HttpTransport {
         @Override
         public Future<Optional<NodeRanges>> ask(Endpoint endpoint) {
             return endpoints.configured().contains(endpoint)
-                    ? HttpTransport.this.ask(endpoint, NodeRanges.REQUEST)
+                    ? HttpTransport.this.sendWithoutFailover(endpoint, NodeRanges.REQUEST)
                     : pools.members().ranges(endpoint);
         }
 

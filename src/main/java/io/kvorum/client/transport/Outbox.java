@@ -337,6 +337,8 @@ final class Outbox {
     /** Checks whether the endpoint supports batches. Meanwhile, calls are sent one by one on the other connections. */
     private Future<?> probe() {
         nextProbeNanos = transport.nowNanos() + PROBE_NANOS;
-        return transport.ask(endpoint, SharedBatch.probe()).onSuccess(inAnyOrder -> takesBatches = inAnyOrder);
+        return transport
+                .sendWithoutFailover(endpoint, SharedBatch.probe())
+                .onSuccess(inAnyOrder -> takesBatches = inAnyOrder);
     }
 }

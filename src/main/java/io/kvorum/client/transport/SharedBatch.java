@@ -93,7 +93,8 @@ final class SharedBatch {
             patience = Math.max(patience, call.patienceMillis());
         }
         RequestOptions options = transport
-                .pools().requestOptions(endpoint, HttpMethod.POST, endpoint.prefix() + PATH, requestId)
+                .pools()
+                .requestOptions(endpoint, HttpMethod.POST, endpoint.prefix() + PATH, requestId)
                 .setConnectTimeout(patience);
         HEADERS.forEach(options::putHeader);
         // The request is opened inside compose, because a closed client throws.
@@ -149,7 +150,8 @@ final class SharedBatch {
                 .compose(response -> response.statusCode() == 200
                         ? readResults(response)
                         : transport
-                                .downloads().readFully(endpoint, response, requestId, Download.of(response, transport.nowNanos()))
+                                .downloads()
+                                .readFully(endpoint, response, requestId, Download.of(response, transport.nowNanos()))
                                 .onSuccess(this::answeredAsWhole)
                                 .mapEmpty());
     }

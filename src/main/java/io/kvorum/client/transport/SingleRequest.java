@@ -28,7 +28,8 @@ record SingleRequest(
         String uri = (isLongPoll ? call.waiting(attempt.heldMillis) : call).uri(endpoint, nodeDeadline);
         // This timeout also limits the wait for a free connection. Opening one has the client's own, shorter limit.
         RequestOptions options = transport
-                .pools().requestOptions(endpoint, call.method(), uri, requestId)
+                .pools()
+                .requestOptions(endpoint, call.method(), uri, requestId)
                 .setConnectTimeout(attempt.patienceMillis());
         call.headers().forEach(options::putHeader);
         Future<HttpCall.Answer> answer = call.isHot() ? connect(options).compose(this::sendOn) : byWebClient(options);
@@ -37,15 +38,20 @@ record SingleRequest(
 
     private Future<HttpCall.Answer> byWebClient(RequestOptions options) {
         long begunNanos = transport.nowNanos();
-        return transport.pools().sendWithWebClient(this::connect, options, payload.body()).map(response -> {
-            transport.observer().observe(attempt.endpoint, response.headers(), begunNanos);
-            return HttpCall.Answer.of(response.statusCode(), response.headers(), response.body(), requestId);
-        });
+        return transport
+                .pools()
+                .sendWithWebClient(this::connect, options, payload.body())
+                .map(response -> {
+                    transport.observer().observe(attempt.endpoint, response.headers(), begunNanos);
+                    return HttpCall.Answer.of(response.statusCode(), response.headers(), response.body(), requestId);
+                });
     }
 
     private Future<HttpClientRequest> connect(RequestOptions options) {
         Endpoint endpoint = attempt.endpoint;
-        return (isLongPoll ? transport.pools().longRequest(endpoint, options) : transport.pools().request(endpoint, options))
+        return (isLongPoll
+                        ? transport.pools().longRequest(endpoint, options)
+                        : transport.pools().request(endpoint, options))
                 .compose(this::connected);
     }
 
@@ -77,7 +83,7 @@ record SingleRequest(
         }
         StringBuilder uri = new StringBuilder(request.getURI());
         char separator = uri.indexOf("?") < 0 ? '?' : '&';
-        for (Map.Entry<RequestField<?>, Object> field : fields.written(null).entrySet()) {
+        for (Map.Entry<RequestField<?>, Object> field : fields.encode(null).entrySet()) {
             uri.append(separator).append(field.getKey().name()).append('=').append(field.getValue());
             separator = '&';
         }

@@ -29,7 +29,7 @@ final class BatchLines implements BatchSource {
             return null;
         }
         try {
-            return BatchItem.ofLine(lines.number() == 1 ? JsonBodies.withoutMark(line) : line, lines.number());
+            return BatchItem.ofLine(lines.number() == 1 ? JsonBodies.stripBom(line) : line, lines.number());
         } catch (KvorumException otherEncoding) {
             refusal = otherEncoding;
             return null;

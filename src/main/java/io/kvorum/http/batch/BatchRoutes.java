@@ -76,7 +76,7 @@ public final class BatchRoutes {
             BatchAnswer answer = answer(exchange, others, accept, MediaType.NDJSON_NAME);
             return isReadFirst(exchange)
                     ? exchange.body(maxBody)
-                            .compose(body -> answer.run(new GivenItems(lines(JsonBodies.withoutMark(body)))))
+                            .compose(body -> answer.run(new GivenItems(lines(JsonBodies.stripBom(body)))))
                     : answer.run(new BatchLines(exchange.lines(maxLine, answer::advance)));
         }
         boolean unsaid = header == null || type.name().equals(MediaType.FORM_NAME);
@@ -84,7 +84,7 @@ public final class BatchRoutes {
             throw JsonBodies.unsupported(exchange, MediaType.JSON_NAME + " or " + MediaType.NDJSON_NAME, type);
         }
         return exchange.body(maxBody).compose(sent -> {
-            byte[] body = JsonBodies.withoutMark(sent);
+            byte[] body = JsonBodies.stripBom(sent);
             String form = unsaid ? looked(body) : MediaType.JSON_NAME;
             BatchAnswer answer = answer(exchange, others, accept, form);
             return form.equals(MediaType.NDJSON_NAME)
@@ -127,21 +127,21 @@ public final class BatchRoutes {
                 transport -> gateway.batch(new HttpSender(exchange), others, exchange.requestId(), transport), form);
         // Numbered results promise the client that no result waits for a slower one, which holds only if the response
         // is streamed.
-        if ("any".equals(exchange.header(ORDER)) && exchange.streamsAnswers()) {
+        if ("any".equals(exchange.header(ORDER)) && exchange.streamsResponses()) {
             answer.answerInAnyOrder(scheduler);
             exchange.putHeader(WatchRoutes.BUFFERING, "no");
         }
         if (Boolean.parseBoolean(exchange.header(BACKGROUND))) {
             answer.runInBackground(gateway.awaitCompaction());
         }
-        exchange.whenGone(answer::stop);
+        exchange.onDisconnect(answer::stop);
         return answer;
     }
 
     /** The options in the query, which are the defaults for all items. */
     private static Function<Operation, RequestOptions> inQuery(Exchange exchange) {
         return Operation.table(
-                Operation::isOfKey, operation -> KeyOptions.of(operation).inQuery(exchange, null))::get;
+                Operation::isSingleKey, operation -> KeyOptions.of(operation).parseQuery(exchange, null))::get;
     }
 
     /** Guesses the media type of a body that has none, or that {@code curl -d} labels as a form. */
@@ -184,7 +184,7 @@ public final class BatchRoutes {
     private record HttpSender(Exchange exchange) implements Sender {
         @Override
         public <T> T asCaller(Function<Caller, T> part) {
-            return exchange.reauthenticated(part);
+            return exchange.withCurrentRights(part);
         }
 
         @Override
@@ -194,12 +194,12 @@ public final class BatchRoutes {
 
         @Override
         public Waits waits() {
-            return exchange.waits();
+            return exchange.newWaits();
         }
 
         @Override
         public void itemEnded(ItemOutcome outcome) {
-            exchange.itemEnded(outcome);
+            exchange.recordItem(outcome);
         }
     }
 

@@ -81,7 +81,7 @@ public final class ClusterRoutes {
 
     public Future<Answer> join(Exchange exchange) {
         check(exchange);
-        gate.requireNoStranger(exchange);
+        gate.requireSameCluster(exchange);
         gate.requireLevelOfNewcomer(exchange);
         return JsonBodies.read(exchange, JOIN)
                 .map(fields -> member(fields.text("id"), fields.text("address")))
@@ -102,7 +102,7 @@ public final class ClusterRoutes {
 
     public Future<Answer> leave(Exchange exchange) {
         check(exchange);
-        gate.requireNoStranger(exchange);
+        gate.requireSameCluster(exchange);
         boolean force = !isGraceful(exchange);
         return JsonBodies.read(exchange, LEAVE)
                 .map(fields -> id(fields.text("id")))
@@ -116,14 +116,14 @@ public final class ClusterRoutes {
 
     public Future<Answer> confirm(Exchange exchange) {
         check(exchange);
-        gate.requireNoStranger(exchange);
+        gate.requireSameCluster(exchange);
         return JsonBodies.readOptional(exchange, EMPTY)
                 .compose(nothing -> change(exchange, "confirm", null, new Confirm()));
     }
 
     public Future<Answer> setLayout(Exchange exchange) {
         check(exchange);
-        gate.requireNoStranger(exchange);
+        gate.requireSameCluster(exchange);
         return JsonBodies.read(exchange, LayoutBody.SHAPE)
                 .map(LayoutBody::read)
                 .compose(set -> setLayout(exchange, set));
@@ -139,7 +139,7 @@ public final class ClusterRoutes {
 
     public Future<Answer> cancelMove(Exchange exchange) {
         check(exchange);
-        gate.requireNoStranger(exchange);
+        gate.requireSameCluster(exchange);
         return JsonBodies.readOptional(exchange, EMPTY)
                 .compose(nothing -> audited(exchange, "layout", "change", "cancel", new CancelMove()))
                 .map(view -> Answer.json(LayoutJson.layout(view)));
@@ -148,7 +148,7 @@ public final class ClusterRoutes {
     public Future<Answer> reportTask(Exchange exchange) {
         check(exchange);
         return JsonBodies.read(exchange, TaskBody.SHAPE)
-                .compose(fields -> ask(TaskBody.read(fields, exchange.caller(), exchange.remote())))
+                .compose(fields -> ask(TaskBody.read(fields, exchange.caller(), exchange.remoteAddress())))
                 .map(limit -> Answer.json(TaskBody.limit(limit)));
     }
 
@@ -165,7 +165,7 @@ public final class ClusterRoutes {
                 .andThen(done -> Audit.event(
                         event,
                         "from",
-                        exchange.remote(),
+                        exchange.remoteAddress(),
                         "by",
                         exchange.caller(),
                         name,

@@ -75,8 +75,8 @@ public final class Accept {
         int slash = name.equals(ANY) ? -1 : name.indexOf('/');
         String type = slash < 0 ? name : name.substring(0, slash);
         String subtype = slash < 0 ? ANY : name.substring(slash + 1);
-        boolean known = type.equals(ANY) ? subtype.equals(ANY) : RequestRules.isContentType(type + "/" + subtype);
-        if (!known || (slash < 0 && !name.equals(ANY))) {
+        boolean valid = type.equals(ANY) ? subtype.equals(ANY) : RequestRules.isContentType(type + "/" + subtype);
+        if (!valid || (slash < 0 && !name.equals(ANY))) {
             throw malformed(text);
         }
         String weight = null;
@@ -123,35 +123,35 @@ public final class Accept {
     }
 
     /** Whether all types are equally acceptable. */
-    public boolean takesAnything() {
+    public boolean acceptsAnything() {
         return ranges == null;
     }
 
     /** Whether JSON is the only type requested. */
     public boolean isJsonOnly() {
-        return ranges != null && ranges.size() == 1 && names("application", "json");
+        return ranges != null && ranges.size() == 1 && lists("application", "json");
     }
 
     /**
      * Whether the header is what browsers send for a typed address. They name XHTML, which hardly any other client
      * does.
      */
-    public boolean isAddressBar() {
-        return ranges != null && names("application", "xhtml+xml");
+    public boolean isBrowserNavigation() {
+        return ranges != null && lists("application", "xhtml+xml");
     }
 
     /** Whether HTML is requested by name, not by a wildcard. */
-    public boolean namesHtml() {
-        return ranges != null && names("text", "html") && quality("text/html") > 0;
+    public boolean listsHtml() {
+        return ranges != null && lists("text", "html") && quality("text/html") > 0;
     }
 
     /** Whether the {@link DetachedForm} is requested by name, not by a wildcard. */
-    public boolean namesDetached() {
+    public boolean listsDetached() {
         return this == JSON_OR_DETACHED
-                || (ranges != null && names("application", DetachedForm.SUBTYPE) && quality(DetachedForm.TYPE) > 0);
+                || (ranges != null && lists("application", DetachedForm.SUBTYPE) && quality(DetachedForm.TYPE) > 0);
     }
 
-    private boolean names(String type, String subtype) {
+    private boolean lists(String type, String subtype) {
         for (Range range : ranges) {
             if (range.type().equals(type) && range.subtype().equals(subtype)) {
                 return true;

@@ -29,19 +29,19 @@ public interface Exchange {
     String requestId();
 
     /** The client's network address, for the log. */
-    String remote();
+    String remoteAddress();
 
     /** The caller that sent the request, with its rights. */
     Caller caller();
 
     /** Whether the caller has proved to be a node, or no such proof is required. */
-    boolean speaksAsNode();
+    boolean isTrustedAsNode();
 
     /**
      * Runs part of a long request with the caller's current rights, because its account may have been revoked since the
      * request began. A refusal is thrown, and recorded in the audit trail.
      */
-    <T> T reauthenticated(Function<Caller, T> part);
+    <T> T withCurrentRights(Function<Caller, T> part);
 
     /** The request's failure, for the log; null if it has not failed. */
     KvorumException problem();
@@ -82,8 +82,8 @@ public interface Exchange {
     long remainingMillis(long deadlineNanos);
 
     /** How long to wait on the bus for a response that is due by the given deadline. */
-    default long waitMillis(long deadlineNanos) {
-        return RequestRules.waitMillis(remainingMillis(deadlineNanos));
+    default long busTimeoutMillis(long deadlineNanos) {
+        return RequestRules.busTimeoutMillis(remainingMillis(deadlineNanos));
     }
 
     /** Keeps the connection from being closed as idle while a slow response is being prepared. */
@@ -98,7 +98,7 @@ public interface Exchange {
     }
 
     /** Whether the pieces of a finite response are sent as they are produced. For HTTP/1.0 they are collected first. */
-    default boolean streamsAnswers() {
+    default boolean streamsResponses() {
         return true;
     }
 
@@ -132,13 +132,13 @@ public interface Exchange {
      * Reads a client's body line by line, while earlier lines are already being processed. The handler must call this
      * at once.
      *
-     * @param longest the maximum length of a line, in bytes
+     * @param maxLineBytes the maximum length of a line, in bytes
      * @param listener runs when new lines have arrived, or the body has ended in any way
      */
-    BodyLines lines(int longest, Runnable listener);
+    BodyLines lines(int maxLineBytes, Runnable listener);
 
     /** Records the outcome of a batch item, because the batch's own status says nothing about its items. */
-    default void itemEnded(ItemOutcome outcome) {}
+    default void recordItem(ItemOutcome outcome) {}
 
     /**
      * Returns a check of whether the caller has abandoned a write that has just been read and has the given timeout.
@@ -148,7 +148,7 @@ public interface Exchange {
     }
 
     /** Returns the recorder of wait times for one more read or write of the request. */
-    default Waits waits() {
+    default Waits newWaits() {
         return Waits.NONE;
     }
 
@@ -159,7 +159,7 @@ public interface Exchange {
     }
 
     /** Registers a task that runs if the client disconnects before it has the whole response. */
-    void whenGone(Runnable task);
+    void onDisconnect(Runnable task);
 
     /**
      * Marks the request as waiting for events from now on. It releases its admission slot, its connection may stay
@@ -168,7 +168,7 @@ public interface Exchange {
     void beginFollowing();
 
     /** Records for the log why a stream ends after its status has been sent; null for no failure. */
-    void endsWith(KvorumException failure);
+    void recordStreamFailure(KvorumException failure);
 
     /** Closes the connection at once, unless the response is complete. */
     void abort();

@@ -20,13 +20,13 @@ public final class JsonBodies {
     public static Future<JsonFields> read(Exchange exchange, JsonShape shape) {
         requireJson(exchange);
         exchange.requireBody();
-        return exchange.body(MAX_BYTES).map(body -> shape.read(withoutMark(body)));
+        return exchange.body(MAX_BYTES).map(body -> shape.read(stripBom(body)));
     }
 
     /** Like {@link #read(Exchange, JsonShape)}, but yields null if the body is absent or empty. */
     public static Future<JsonFields> readOptional(Exchange exchange, JsonShape shape) {
         return exchange.declaresBody()
-                ? exchange.body(MAX_BYTES).map(body -> body.length == 0 ? null : shape.read(withoutMark(body)))
+                ? exchange.body(MAX_BYTES).map(body -> body.length == 0 ? null : shape.read(stripBom(body)))
                 : Future.succeededFuture();
     }
 
@@ -37,7 +37,7 @@ public final class JsonBodies {
     public static Future<byte[]> read(
             Exchange exchange, PeerCall.Route route, KvorumConfig config, long deadlineNanos) {
         if (route.type().equals(PeerCall.Route.LINES)) {
-            requireLines(exchange);
+            requireNdjson(exchange);
         } else {
             requireJson(exchange);
         }
@@ -45,7 +45,7 @@ public final class JsonBodies {
         return exchange.body(route.maxBytes().applyAsInt(config), deadlineNanos);
     }
 
-    private static void requireLines(Exchange exchange) {
+    private static void requireNdjson(Exchange exchange) {
         MediaType type = MediaType.parse(exchange.header(HttpHeaders.CONTENT_TYPE));
         if (!type.name().equals(MediaType.NDJSON_NAME)) {
             throw unsupported(exchange, MediaType.NDJSON_NAME, type);
@@ -81,7 +81,7 @@ public final class JsonBodies {
      *
      * @throws KvorumException INVALID_REQUEST if the mark is that of UTF-16
      */
-    public static byte[] withoutMark(byte[] body) {
+    public static byte[] stripBom(byte[] body) {
         if (body.length < 2 || body[0] >= 0) {
             return body;
         }
@@ -91,7 +91,7 @@ public final class JsonBodies {
                     FailureCode.INVALID_REQUEST,
                     "The body starts with a UTF-16 byte order mark, but JSON must be UTF-8; save it as UTF-8");
         }
-        boolean marked = first == 0xefbb && body.length > 2 && (body[2] & 0xff) == 0xbf;
-        return marked ? Arrays.copyOfRange(body, 3, body.length) : body;
+        boolean hasBom = first == 0xefbb && body.length > 2 && (body[2] & 0xff) == 0xbf;
+        return hasBom ? Arrays.copyOfRange(body, 3, body.length) : body;
     }
 }

@@ -44,9 +44,9 @@ public final class Problems {
     }
 
     /** Returns the failure in a form that clients may see. An unexpected failure is logged under the request's id. */
-    public static KvorumException known(Exchange exchange, Throwable failure) {
-        if (failure instanceof KvorumException already && already.code() != FailureCode.INTERNAL) {
-            return already;
+    public static KvorumException toClientFailure(Exchange exchange, Throwable failure) {
+        if (failure instanceof KvorumException expected && expected.code() != FailureCode.INTERNAL) {
+            return expected;
         }
         LOG.error(
                 "Request {} ({} {}{}) failed",

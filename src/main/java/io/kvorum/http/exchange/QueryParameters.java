@@ -66,13 +66,13 @@ public final class QueryParameters {
         if (query == null || (!query.contains(flag.name()) && query.indexOf('%') < 0)) {
             return false;
         }
-        return Stream.of(query.split("&", -1)).anyMatch(parameter -> sets(parameter, flag.name()));
+        return Stream.of(query.split("&", -1)).anyMatch(parameter -> setsFlag(parameter, flag.name()));
     }
 
-    private static boolean sets(String parameter, String flag) {
+    private static boolean setsFlag(String parameter, String flag) {
         try {
-            String said = PercentEncoding.decode(parameter);
-            return said.equals(flag) || (said.startsWith(flag) && said.equalsIgnoreCase(flag + "=true"));
+            String decoded = PercentEncoding.decode(parameter);
+            return decoded.equals(flag) || (decoded.startsWith(flag) && decoded.equalsIgnoreCase(flag + "=true"));
         } catch (IllegalArgumentException malformed) {
             // The error is reported later, when the whole query is parsed.
             return false;
@@ -100,13 +100,13 @@ public final class QueryParameters {
      *
      * @throws KvorumException INVALID_REQUEST if the value is not of the field's kind
      */
-    public Object said(RequestField<?> field) {
+    public Object rawValue(RequestField<?> field) {
         String text = values.get(field.name());
         if (text != null) {
-            return field.said(Place.QUERY, text);
+            return field.rawValue(Place.QUERY, text);
         }
         return values.containsKey(field.name())
-                ? field.said(Place.QUERY, field.kind() == Kind.FLAG ? "true" : "")
+                ? field.rawValue(Place.QUERY, field.kind() == Kind.FLAG ? "true" : "")
                 : null;
     }
 

@@ -31,16 +31,16 @@ public final class RequestKeys {
      *
      * @param checksum the value of the header {@link KeyChecksum#HEADER}
      */
-    public static boolean isUnchanged(String raw, String checksum) {
+    public static boolean matchesChecksum(String raw, String checksum) {
         try {
             return KeyChecksum.of(PercentEncoding.decode(raw)).equalsIgnoreCase(checksum);
-        } catch (IllegalArgumentException decodedOnTheWay) {
+        } catch (IllegalArgumentException decodedByProxy) {
             return false;
         }
     }
 
     /** The refusal of a request whose key was changed or removed from the path on its way from the client. */
-    public static KvorumException changed() {
+    public static KvorumException checksumMismatch() {
         return new KvorumException(
                 FailureCode.INVALID_KEY,
                 "A proxy has rewritten the request path, so the key no longer matches the " + KeyChecksum.HEADER

@@ -1,6 +1,5 @@
 package io.kvorum.http.guard;
 
-import java.util.Optional;
 import io.kvorum.access.Caller;
 import io.kvorum.access.Certified;
 import io.kvorum.cluster.Topology;
@@ -19,6 +18,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.SocketAddress;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -29,7 +29,7 @@ public final class Guard {
     private final AccessControl control;
     private final TlsMode tls;
     private final Clock clock;
-    private final WebPages pages;
+    private final BrowserPolicy pages;
     private final Authenticator authenticator;
     private final MemberAuthorization members;
     private final NodeProof proof;
@@ -39,7 +39,7 @@ public final class Guard {
         this.control = control;
         this.tls = config.tls().mode();
         this.clock = clock;
-        this.pages = new WebPages(config.http());
+        this.pages = new BrowserPolicy(config.http());
         this.authenticator = new Authenticator(control, clock);
         this.members = new MemberAuthorization(config.node().id(), topology, control.handovers());
         this.proof = new NodeProof(control, config.tls().nodeCommonName(), topology);
@@ -49,12 +49,12 @@ public final class Guard {
         return control;
     }
 
-    public WebPages pages() {
+    public BrowserPolicy pages() {
         return pages;
     }
 
     /** Refuses a request that lacks required TLS or uses a foreign host name, regardless of its caller. */
-    public void requireWay(HttpServerRequest request) {
+    public void requireTlsAndHost(HttpServerRequest request) {
         if (tls == TlsMode.REQUIRED && TlsState.of(request.connection()) == null) {
             throw new KvorumException(
                     FailureCode.TLS_REQUIRED,
@@ -70,7 +70,7 @@ public final class Guard {
      * Refuses a foreign host name while anonymous access is allowed. If accounts are required, a foreign page gains
      * nothing, having no token.
      */
-    void requireOwnHostWhileOpen(HttpServerRequest request) {
+    void requireOwnHostIfAnonymous(HttpServerRequest request) {
         if (!control.refusesAnonymous()) {
             pages.requireOwnHost(request);
         }
@@ -81,18 +81,18 @@ public final class Guard {
      *
      * @param isSigned whether the request has a valid signature by the cluster secret
      */
-    public Caller identify(HttpServerRequest request, Need need, boolean isSigned) {
+    public Caller authenticate(HttpServerRequest request, Need need, boolean isSigned) {
         TlsState state = tls == TlsMode.OFF ? null : TlsState.of(request.connection());
-        Certified certified = certified(state, request, need);
+        Certified certified = checkCertificate(state, request, need);
         String signer = isSigned ? request.getHeader(InternalHeaders.NODE) : null;
         if (signer != null && need.isForNodes()) {
             return Caller.node(signer);
         }
-        Optional<String> objection = Optional.empty();
+        Optional<String> certificateError = Optional.empty();
         if (certified != null && need.isForNodes()) {
             String id = proof.claimedId(certified, request.getHeader(InternalHeaders.NODE));
-            objection = proof.objection(certified, id, state, need);
-            if (objection.isEmpty()) {
+            certificateError = proof.objection(certified, id, state, need);
+            if (certificateError.isEmpty()) {
                 return Caller.node(id);
             }
         }
@@ -106,13 +106,16 @@ public final class Guard {
                         need)
                 : null;
         if (account != null) {
-            if (isForNodesOnly && objection.isPresent()) {
-                throw new KvorumException(FailureCode.FORBIDDEN, objection.get(), Map.of("right", need.right()));
+            if (isForNodesOnly && certificateError.isPresent()) {
+                throw new KvorumException(FailureCode.FORBIDDEN, certificateError.get(), Map.of("right", need.right()));
             }
             return account;
         }
         if (!control.acceptAnonymous(need)) {
-            throw need.unauthenticated(isForNodesOnly ? objection.orElseGet(this::howToBeANode) : howToLogIn(certified, state, need));
+            throw need.unauthenticated(
+                    isForNodesOnly
+                            ? certificateError.orElseGet(this::nodeCredentialsAdvice)
+                            : loginAdvice(certified, state, need));
         }
         return Caller.ANYBODY;
     }
@@ -121,7 +124,7 @@ public final class Guard {
      * Counts a failed login and returns its penalty, or returns null for any other failure. A caller that sent no token
      * was not guessing.
      */
-    public FailedLogins.Penalty penalty(HttpServerRequest request, Throwable failure) {
+    public FailedLogins.Penalty recordFailedLogin(HttpServerRequest request, Throwable failure) {
         return request.headers().contains(HttpHeaders.AUTHORIZATION)
                 ? authenticator.penalty(address(request), failure)
                 : null;
@@ -132,7 +135,7 @@ public final class Guard {
         return remote == null ? "unknown" : remote.hostAddress();
     }
 
-    private Certified certified(TlsState state, HttpServerRequest request, Need need) {
+    private Certified checkCertificate(TlsState state, HttpServerRequest request, Need need) {
         Certified certified = state == null ? null : state.certified();
         if (certified != null && clock.wallMillis() > certified.notAfterMillis()) {
             request.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
@@ -141,7 +144,7 @@ public final class Guard {
         return certified;
     }
 
-    private String howToBeANode() {
+    private String nodeCredentialsAdvice() {
         return control.hasAuthority()
                 ? "No node certificate was presented. Give all nodes the same access.clusterSecretFile,"
                         + " or use certificates from the cluster's CA. Each certificate must allow serverAuth"
@@ -150,7 +153,7 @@ public final class Guard {
                         + " or with TLS and the same tls.authoritiesFile";
     }
 
-    private static String howToLogIn(Certified certified, TlsState state, Need need) {
+    private static String loginAdvice(Certified certified, TlsState state, Need need) {
         String token = "a token in the header \"Authorization: Bearer TOKEN\"";
         if (certified == null) {
             return "This request requires " + need.right() + " permission, but no credentials were provided. Send "
@@ -175,14 +178,14 @@ public final class Guard {
             }
             return;
         }
-        boolean may =
+        boolean allowed =
                 switch (need) {
                     case NOTHING, OWN_HOST, READ, WRITE, READ_OR_WRITE, MEMBER_OR_READ -> true;
                     case MONITOR -> caller.rights().monitor();
                     case ADMIN, ADMIN_OR_NEWCOMER -> caller.rights().admin();
                     case MEMBER, MEMBER_OR_NEWCOMER, MEMBER_OR_NEWS -> !caller.isAccount();
                 };
-        if (!may) {
+        if (!allowed) {
             throw caller.lacks(
                     need.right(),
                     need.isForNodesOnly()

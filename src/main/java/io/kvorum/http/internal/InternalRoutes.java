@@ -22,10 +22,10 @@ import io.kvorum.http.exchange.MediaType;
 import io.kvorum.http.exchange.PublishedState;
 import io.kvorum.http.exchange.RequestKeys;
 import io.kvorum.port.Clock;
-import io.kvorum.protocol.Answerer.ByPart;
 import io.kvorum.protocol.FetchCodec;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.PeerCall;
+import io.kvorum.protocol.PeerCallHandler.ViaBus;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.PingCodec;
 import io.kvorum.protocol.ReplicateCodec;
@@ -48,10 +48,10 @@ import java.util.function.Consumer;
 
 /** The routes under {@code /internal/}, which serve the calls between nodes that {@link PeerCalls} defines. */
 public final class InternalRoutes {
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY_BODY = {};
     private static final CharSequence CALL = HttpHeaders.createOptimized(InternalHeaders.CALL);
 
-    private final TakenCalls taken;
+    private final TakenCalls deduplicator;
     private final NodeBus bus;
     private final RequestRules rules;
     private final KvorumConfig config;
@@ -61,10 +61,10 @@ public final class InternalRoutes {
     private final PublishedState published;
     private final Clock clock;
     /** Receives the id of each node whose ping was answered; null for a caller that is not a node. */
-    private final Consumer<String> pinged;
+    private final Consumer<String> onPing;
 
     /** The handlers of the calls that do not map directly to one bus message. */
-    private final Map<PeerCall<?, ?>, ApiHandler> byHand;
+    private final Map<PeerCall<?, ?>, ApiHandler> customHandlers;
 
     public InternalRoutes(
             NodeBus bus,
@@ -72,20 +72,20 @@ public final class InternalRoutes {
             KvorumConfig config,
             PeerGate gate,
             PublishedState published,
-            TakenCalls taken,
+            TakenCalls deduplicator,
             Clock clock,
-            Consumer<String> pinged) {
+            Consumer<String> onPing) {
         this.bus = bus;
         this.rules = rules.betweenNodes();
         this.config = config;
         this.limits = config.limits();
         this.gate = gate;
         this.readGate = published.readGate();
-        this.taken = taken;
+        this.deduplicator = deduplicator;
         this.published = published;
         this.clock = clock;
-        this.pinged = pinged;
-        this.byHand = Map.of(
+        this.onPing = onPing;
+        this.customHandlers = Map.of(
                 PeerCalls.REPLICATE,
                 this::replicate,
                 PeerCalls.FETCH,
@@ -100,29 +100,31 @@ public final class InternalRoutes {
 
     /** Returns the handler of a call. */
     public ApiHandler handler(PeerCall<?, ?> call) {
-        return call.answerer() instanceof ByPart<?> part
-                ? exchange -> answer(exchange, call.route(), part)
-                : Objects.requireNonNull(byHand.get(call), () -> "No handler for " + call.route());
+        return call.handler() instanceof ViaBus<?> part
+                ? exchange -> dispatch(exchange, call.route(), part)
+                : Objects.requireNonNull(customHandlers.get(call), () -> "No handler for " + call.route());
     }
 
-    private <A> Future<Answer> answer(Exchange exchange, PeerCall.Route route, ByPart<A> answerer) {
-        long deadline = gate.enter(exchange, route.mustName());
+    private <A> Future<Answer> dispatch(Exchange exchange, PeerCall.Route route, ViaBus<A> answerer) {
+        long deadline = gate.accept(exchange, route.requiresClusterName());
         return body(exchange, route, deadline)
                 .map(body -> answerer.reader().read(body, rules, deadline))
                 .compose(message -> {
                     if (answerer.onlyOnce()) {
-                        taken.take(exchange.header(CALL));
+                        deduplicator.register(exchange.header(CALL));
                     }
                     Abandonment abandonment = exchange.abandonment(exchange.remainingMillis(deadline))
                             .orAfter(deadline, clock);
-                    Future<Void> ready =
-                            answerer.asItIs() ? gate.heard(exchange, deadline) : gate.caughtUp(exchange, deadline);
-                    return ready.compose(known ->
-                            bus.ask(Gateway.unlessAbandoned(message, abandonment), exchange.waitMillis(deadline)));
+                    Future<Void> ready = answerer.skipsCatchUp()
+                            ? gate.observeCaller(exchange, deadline)
+                            : gate.syncWithCaller(exchange, deadline);
+                    return ready.compose(known -> bus.ask(
+                            Gateway.withAbandonment(message, abandonment), exchange.busTimeoutMillis(deadline)));
                 })
-                .recover(failure -> Future.failedFuture(exchange.mayWrite() ? failure : RequestRules.ofRead(failure)))
+                .recover(failure ->
+                        Future.failedFuture(exchange.mayWrite() ? failure : RequestRules.asReadFailure(failure)))
                 // The layout may have changed while the response was prepared, and the caller must learn of that.
-                .andThen(made -> gate.tellTopology(exchange))
+                .andThen(result -> gate.addTopologyHeaders(exchange))
                 .map(answer -> answer == null
                         ? Answer.empty()
                         : Answer.of(200, answerer.type(), answerer.writer().apply(answer)));
@@ -131,7 +133,7 @@ public final class InternalRoutes {
     private Future<byte[]> body(Exchange exchange, PeerCall.Route route, long deadline) {
         if (route.type() == null) {
             exchange.requireNoParameters();
-            return Future.succeededFuture(NOTHING);
+            return Future.succeededFuture(EMPTY_BODY);
         }
         return JsonBodies.read(exchange, route, gate.config(), deadline);
     }
@@ -141,7 +143,7 @@ public final class InternalRoutes {
      * {@code application/x-ndjson}.
      */
     private Future<Answer> replicate(Exchange exchange) {
-        long deadline = gate.enter(exchange, true);
+        long deadline = gate.accept(exchange, true);
         MediaType type = MediaType.parse(exchange.header(HttpHeaders.CONTENT_TYPE));
         boolean batch = type.name().equals(MediaType.NDJSON_NAME);
         if (!batch && !type.isJson()) {
@@ -150,20 +152,20 @@ public final class InternalRoutes {
         type.requireUtf8();
         exchange.requireBody();
         return exchange.body(PeerCalls.REPLICATE.route().maxBytes().applyAsInt(gate.config()), deadline)
-                .map(body -> records(body, batch))
+                .map(body -> decodeBatch(body, batch))
                 .compose(records ->
-                        gate.caughtUp(exchange, deadline).compose(ready -> merge(exchange, records, deadline)))
+                        gate.syncWithCaller(exchange, deadline).compose(ready -> merge(exchange, records, deadline)))
                 .map(results -> {
                     // The sender may acknowledge a write on this response, so it must learn of any topology that took
                     // effect meanwhile.
-                    gate.tellTopology(exchange);
+                    gate.addTopologyHeaders(exchange);
                     return results;
                 })
                 .map(results ->
-                        batch ? Answer.lines(List.of(ReplicateCodec.encodeAnswer(results))) : single(results.get(0)));
+                        batch ? Answer.lines(List.of(ReplicateCodec.encodeResponse(results))) : single(results.get(0)));
     }
 
-    private ReplicateCodec.Batch records(byte[] body, boolean batch) {
+    private ReplicateCodec.Batch decodeBatch(byte[] body, boolean batch) {
         ReplicateCodec.Batch records = ReplicateCodec.decodeRequest(body, limits.batchRecords(), rules);
         if (records.size() > 1 && body.length > limits.batchBytes()) {
             throw new KvorumException(
@@ -180,11 +182,12 @@ public final class InternalRoutes {
         return records;
     }
 
-    private Future<List<Optional<KvorumException>>> merge(Exchange exchange, ReplicateCodec.Batch records, long deadline) {
-        if (records.good().isEmpty()) {
+    private Future<List<Optional<KvorumException>>> merge(
+            Exchange exchange, ReplicateCodec.Batch records, long deadline) {
+        if (records.validRecords().isEmpty()) {
             return Future.succeededFuture(records.results(List.of()));
         }
-        PeerGate.requireTime(exchange, deadline);
+        PeerGate.checkDeadline(exchange, deadline);
         String sender = exchange.header(InternalHeaders.NODE);
         Topology members = published.topology();
         String self = config.node().id();
@@ -193,15 +196,16 @@ public final class InternalRoutes {
                     FailureCode.UNAVAILABLE,
                     "Node " + self + " cannot accept records because it is not yet a member of the cluster");
             return Future.succeededFuture(
-                    records.results(Collections.nCopies(records.good().size(), Optional.of(refusal))));
+                    records.results(Collections.nCopies(records.validRecords().size(), Optional.of(refusal))));
         }
         // A joining node counts as a member: it sends no old records of its own, but its read repair carries those of
         // the members.
         boolean isMember =
                 sender == null || members.isNode(sender) || (readGate.trustsLeavers() && members.hasLeftByMove(sender));
-        List<Optional<KvorumException>> refusals = new ArrayList<>(records.good().size());
-        List<Record> accepted = new ArrayList<>(records.good().size());
-        for (Record record : records.good()) {
+        List<Optional<KvorumException>> refusals =
+                new ArrayList<>(records.validRecords().size());
+        List<Record> accepted = new ArrayList<>(records.validRecords().size());
+        for (Record record : records.validRecords()) {
             Optional<KvorumException> refusal = sender == null ? Optional.empty() : readGate.copyRefusal(record.key());
             refusals.add(refusal);
             if (refusal.isEmpty()) {
@@ -209,7 +213,7 @@ public final class InternalRoutes {
             }
         }
         BusMessage<MergeResults> merge = isMember ? new Merge(accepted) : new MergeOfDeparted(accepted);
-        return bus.ask(merge, exchange.waitMillis(deadline)).map(merged -> {
+        return bus.ask(merge, exchange.busTimeoutMillis(deadline)).map(merged -> {
             Iterator<Optional<KvorumException>> failures = merged.failures().iterator();
             refusals.replaceAll(refusal -> refusal.or(failures::next));
             return records.results(refusals);
@@ -224,13 +228,14 @@ public final class InternalRoutes {
     }
 
     public Future<Answer> fetch(Exchange exchange) {
-        long deadline = gate.enter(exchange, false);
+        long deadline = gate.accept(exchange, false);
         String key = RequestKeys.decode(exchange.rawKey(), rules);
         Gateway.authorize(exchange.caller(), Operation.GET, key);
         exchange.requireNoParameters();
         // A caller that only has the right to read must not influence members or incarnations, whatever headers it
         // sends.
-        Future<Void> known = exchange.speaksAsNode() ? gate.caughtUp(exchange, deadline) : Future.succeededFuture();
+        Future<Void> known =
+                exchange.isTrustedAsNode() ? gate.syncWithCaller(exchange, deadline) : Future.succeededFuture();
         return known.compose(ready -> fetch(exchange, List.of(new Wanted(key, null)), deadline))
                 .map(fetched -> {
                     Record record = fetched.found().get(0).record();
@@ -243,14 +248,14 @@ public final class InternalRoutes {
 
     /** Fetches many keys at once; see {@link FetchCodec}. */
     private Future<Answer> fetchAll(Exchange exchange) {
-        long deadline = gate.enter(exchange, false);
+        long deadline = gate.accept(exchange, false);
         return JsonBodies.read(exchange, PeerCalls.FETCH.route(), gate.config(), deadline)
                 .map(body -> FetchCodec.decodeRequest(body, limits.batchRecords(), rules))
-                .compose(wanted ->
-                        gate.caughtUp(exchange, deadline).compose(ready -> answers(exchange, wanted, deadline)));
+                .compose(wanted -> gate.syncWithCaller(exchange, deadline)
+                        .compose(ready -> fetchBatch(exchange, wanted, deadline)));
     }
 
-    private Future<Answer> answers(Exchange exchange, List<Wanted> wanted, long deadline) {
+    private Future<Answer> fetchBatch(Exchange exchange, List<Wanted> wanted, long deadline) {
         // Check the gate before reading the records, so that data arriving in between cannot make the refusals wrong.
         Map<Integer, KvorumException> refusals = new HashMap<>();
         if (readGate.isClosed()) {
@@ -261,8 +266,8 @@ public final class InternalRoutes {
         }
         return fetch(exchange, wanted, deadline)
                 // Records may be missing because a layout switch has moved them to other nodes meanwhile.
-                .andThen(fetched -> gate.tellTopology(exchange))
-                .map(fetched -> Answer.lines(FetchCodec.encodeAnswer(fetched.found(), refusals)));
+                .andThen(fetched -> gate.addTopologyHeaders(exchange))
+                .map(fetched -> Answer.lines(FetchCodec.encodeResponse(fetched.found(), refusals)));
     }
 
     /**
@@ -273,30 +278,30 @@ public final class InternalRoutes {
         if (wanted.isEmpty()) {
             return Future.succeededFuture(new Fetched(List.of()));
         }
-        PeerGate.requireTime(exchange, deadline);
-        long wait = exchange.waitMillis(deadline);
-        return bus.ask(new Fetch(wanted, limits.batchBytes()), wait)
-                .recover(failure -> Future.failedFuture(RequestRules.ofRead(failure)));
+        PeerGate.checkDeadline(exchange, deadline);
+        long timeoutMillis = exchange.busTimeoutMillis(deadline);
+        return bus.ask(new Fetch(wanted, limits.batchBytes()), timeoutMillis)
+                .recover(failure -> Future.failedFuture(RequestRules.asReadFailure(failure)));
     }
 
     private Future<Answer> topology(Exchange exchange) {
         if (PeerGate.isSeedProbe(exchange)) {
             gate.acceptSeedProbe(exchange);
-            if (!gate.isMemberOfAny()) {
+            if (!gate.hasCluster()) {
                 // This node has no topology yet, so the headers are the whole response.
                 return Future.succeededFuture(Answer.empty());
             }
         }
-        long deadline = gate.enter(exchange, false);
-        gate.tellPlacement(exchange);
-        return gate.heard(exchange, deadline)
-                .map(heard -> Answer.json(published.topology().toJson()));
+        long deadline = gate.accept(exchange, false);
+        gate.addPlacementHeader(exchange);
+        return gate.observeCaller(exchange, deadline)
+                .map(recorded -> Answer.json(published.topology().toJson()));
     }
 
     private Future<Answer> ping(Exchange exchange) {
-        long deadline = gate.enter(exchange, false);
-        return gate.caughtUp(exchange, deadline)
-                .onSuccess(ready -> pinged.accept(exchange.header(InternalHeaders.NODE)))
+        long deadline = gate.accept(exchange, false);
+        return gate.syncWithCaller(exchange, deadline)
+                .onSuccess(ready -> onPing.accept(exchange.header(InternalHeaders.NODE)))
                 .map(ready -> gate.comparesClocks(exchange)
                         ? Answer.json(PingCodec.encode(clock.wallMillis()))
                         : Answer.empty());

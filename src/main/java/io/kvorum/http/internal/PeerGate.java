@@ -52,40 +52,40 @@ public final class PeerGate {
     private static final CharSequence LEVEL = HttpHeaders.createOptimized(InternalHeaders.LEVEL);
     private static final CharSequence DEADLINE = HttpHeaders.createOptimized(InternalHeaders.DEADLINE);
 
-    private static final Future<Void> AT_ONCE = Future.succeededFuture();
+    private static final Future<Void> DONE = Future.succeededFuture();
 
     private final NodeBus bus;
     private final Supplier<KvorumConfig> currentConfig;
     private final String node;
     private final String cluster;
     /** The configured peers and join address. */
-    private final ClusterConfig founding;
+    private final ClusterConfig clusterConfig;
 
-    private final Placement configured;
+    private final Placement configuredPlacement;
     /** Whether {@code quorum.n} was set explicitly. */
     private final boolean isNGiven;
 
-    private final long defaultMillis;
-    private final long maxMillis;
+    private final long defaultTimeoutMillis;
+    private final long maxTimeoutMillis;
     private final PublishedState published;
     private final String version = BuildVersion.read();
     /** The topology that was last put in a response, kept to cache its header values; null until the node has one. */
-    private Topology known;
+    private Topology cachedTopology;
 
-    private String knownEpoch = "";
+    private String cachedEpoch = "";
 
-    /** The cluster id in {@link #known}; null if it has none. */
+    /** The cluster id in {@link #cachedTopology}; null if it has none. */
     private String clusterId;
 
     /** The last level header that passed the check, cached because callers usually all send the same one. */
-    private String goodLevels;
+    private String acceptedLevels;
     /**
      * The last placement header that agreed with this node's, cached together with the layout that it was compared
      * with.
      */
-    private String goodPlacement;
+    private String acceptedPlacement;
 
-    private Layout comparedWith;
+    private Layout acceptedForLayout;
 
     /**
      * Creates the gate.
@@ -98,38 +98,38 @@ public final class PeerGate {
         this.bus = bus;
         this.node = config.node().id();
         this.cluster = config.cluster().name();
-        this.founding = config.cluster();
-        this.configured = config.placement();
+        this.clusterConfig = config.cluster();
+        this.configuredPlacement = config.placement();
         this.isNGiven = config.quorum().isNGiven();
         this.published = published;
-        this.defaultMillis = config.quorum().peerTimeoutMs();
-        this.maxMillis = config.quorum().maxTimeoutMs();
+        this.defaultTimeoutMillis = config.quorum().peerTimeoutMs();
+        this.maxTimeoutMillis = config.quorum().maxTimeoutMs();
     }
 
     /**
      * Checks the headers of a call. A handler calls this first.
      *
-     * @param mustName whether the caller must name its cluster, which an operator who inspects a node need not do
+     * @param clusterNameRequired whether the caller must name its cluster, which an operator who inspects a node need not do
      * @return the call's deadline on the monotonic clock
      * @throws KvorumException FOREIGN_CLUSTER, WRONG_NODE, INVALID_REQUEST, DEADLINE_EXPIRED or NOT_READY
      */
-    long enter(Exchange exchange, boolean mustName) {
-        greet(exchange, mustName);
-        if (!isMemberOfAny()) {
+    long accept(Exchange exchange, boolean clusterNameRequired) {
+        handshake(exchange, clusterNameRequired);
+        if (!hasCluster()) {
             throw notReady();
         }
-        long deadline = exchange.deadlineNanos(millis(exchange.header(DEADLINE)));
-        requireTime(exchange, deadline);
+        long deadline = exchange.deadlineNanos(timeoutMillis(exchange.header(DEADLINE)));
+        checkDeadline(exchange, deadline);
         return deadline;
     }
 
-    private void greet(Exchange exchange, boolean mustName) {
+    private void handshake(Exchange exchange, boolean clusterNameRequired) {
         exchange.putHeader(NODE, node);
-        tellTopology(exchange);
-        requireCluster(exchange, mustName);
+        addTopologyHeaders(exchange);
+        requireCluster(exchange, clusterNameRequired);
         requireReceiver(exchange);
         requireLevelInUse(exchange);
-        tellIncarnations(exchange);
+        addIncarnationHeaders(exchange);
     }
 
     /** Whether the call comes from a node that is looking for its cluster. Such a call carries no incarnation. */
@@ -139,22 +139,23 @@ public final class PeerGate {
 
     /** Checks the headers of a seed probe, and adds those that the caller needs to join or found a cluster. */
     void acceptSeedProbe(Exchange exchange) {
-        greet(exchange, false);
-        if (isMemberOfAny() || config().isConflictsGiven()) {
+        handshake(exchange, false);
+        if (hasCluster() || config().isConflictsGiven()) {
             exchange.putHeader(InternalHeaders.CONFLICTS, config().conflicts().configName());
         }
-        if (isMemberOfAny()) {
+        if (hasCluster()) {
             return;
         }
         String caller = exchange.header(NODE);
-        if (founding.join() == null
-                && founding.peers().stream().noneMatch(peer -> peer.id().equals(caller))) {
+        if (clusterConfig.join() == null
+                && clusterConfig.peers().stream().noneMatch(peer -> peer.id().equals(caller))) {
             exchange.putHeader(
-                    InternalHeaders.FOUNDERS, Integer.toString(founding.peers().size() + 1));
+                    InternalHeaders.FOUNDERS,
+                    Integer.toString(clusterConfig.peers().size() + 1));
         }
     }
 
-    /** The configuration in force, which is final once a call has passed {@link #enter}. */
+    /** The configuration in force, which is final once a call has passed {@link #accept}. */
     KvorumConfig config() {
         return currentConfig.get();
     }
@@ -172,30 +173,30 @@ public final class PeerGate {
 
     /** Adds the current topology to the response headers. */
     @SuppressWarnings("ReferenceEquality") // a changed topology is a new object, and comparing contents would be costly
-    void tellTopology(Exchange exchange) {
+    void addTopologyHeaders(Exchange exchange) {
         Topology current = published.topology();
-        if (current != known) {
-            known = current;
-            knownEpoch = Long.toString(current.epoch());
+        if (current != cachedTopology) {
+            cachedTopology = current;
+            cachedEpoch = Long.toString(current.epoch());
             clusterId = ClusterId.of(current).orElse(null);
         }
-        if (known != null) {
-            exchange.putHeader(EPOCH, knownEpoch);
-            exchange.putHeader(TOPOLOGY, known.digest());
+        if (cachedTopology != null) {
+            exchange.putHeader(EPOCH, cachedEpoch);
+            exchange.putHeader(TOPOLOGY, cachedTopology.digest());
         }
         if (clusterId != null) {
             exchange.putHeader(CLUSTER_ID, clusterId);
         }
     }
 
-    /** This node's incarnation, available once a call has passed {@link #enter}. */
+    /** This node's incarnation, available once a call has passed {@link #accept}. */
     String incarnation() {
         return published.incarnations().ownText();
     }
 
     /** Whether this node belongs to a cluster, according to the topology that it last put in a response. */
-    boolean isMemberOfAny() {
-        return known != null && !known.equals(Topology.NONE);
+    boolean hasCluster() {
+        return cachedTopology != null && !cachedTopology.equals(Topology.NONE);
     }
 
     /**
@@ -204,20 +205,20 @@ public final class PeerGate {
      * looking for its cluster, it reveals its incarnation only to callers with its own id. Such a caller is either this
      * node itself, or a duplicate that must not run.
      */
-    private void tellIncarnations(Exchange exchange) {
-        Incarnations told = published.incarnations();
+    private void addIncarnationHeaders(Exchange exchange) {
+        Incarnations incarnations = published.incarnations();
         String caller = exchange.header(NODE);
-        if (told == null || caller == null) {
+        if (incarnations == null || caller == null) {
             return;
         }
         // A new node reports its levels too, because the founders of a cluster start at the level that they all
         // support.
         exchange.putHeader(LEVEL, published.levels().ownText());
-        if (!(isMemberOfAny() || caller.equals(node))) {
+        if (!(hasCluster() || caller.equals(node))) {
             return;
         }
-        exchange.putHeader(INCARNATION, told.ownText());
-        String knownIncarnation = told.knownText(caller);
+        exchange.putHeader(INCARNATION, incarnations.ownText());
+        String knownIncarnation = incarnations.knownText(caller);
         if (knownIncarnation != null) {
             exchange.putHeader(KNOWS, knownIncarnation);
         }
@@ -228,7 +229,7 @@ public final class PeerGate {
      *
      * @throws KvorumException FOREIGN_CLUSTER
      */
-    public void requireNoStranger(Exchange exchange) {
+    public void requireSameCluster(Exchange exchange) {
         requireCluster(exchange, false);
     }
 
@@ -259,11 +260,12 @@ public final class PeerGate {
      */
     private void requireLevelInUse(Exchange exchange) {
         Levels own = published.levels();
-        String said = exchange.header(LEVEL);
-        boolean isGood = own == null || own.own().uses() == 1 || (said != null && said.equals(goodLevels));
-        if (!isGood && exchange.header(NODE) != null) {
+        String callerLevels = exchange.header(LEVEL);
+        boolean accepted =
+                own == null || own.own().uses() == 1 || (callerLevels != null && callerLevels.equals(acceptedLevels));
+        if (!accepted && exchange.header(NODE) != null) {
             requireLevel(exchange, own.own().uses());
-            goodLevels = said;
+            acceptedLevels = callerLevels;
         }
     }
 
@@ -272,18 +274,18 @@ public final class PeerGate {
      * treats this node as part of another cluster and shows the detail.
      */
     private void requireLevel(Exchange exchange, int min) {
-        SpokenLevels said = SpokenLevels.parse(exchange.header(LEVEL));
-        if (said.speaks() < min) {
+        SpokenLevels callerLevels = SpokenLevels.parse(exchange.header(LEVEL));
+        if (callerLevels.speaks() < min) {
             throw new KvorumException(
                     FailureCode.FOREIGN_CLUSTER,
-                    said.tooLittle(exchange.header(NODE), min, version),
+                    callerLevels.tooLittle(exchange.header(NODE), min, version),
                     Map.of("level", min));
         }
     }
 
-    private void requireCluster(Exchange exchange, boolean mustName) {
+    private void requireCluster(Exchange exchange, boolean clusterNameRequired) {
         String named = exchange.header(CLUSTER);
-        if (named == null ? mustName : !named.equals(cluster)) {
+        if (named == null ? clusterNameRequired : !named.equals(cluster)) {
             throw named == null
                     ? new KvorumException(
                             FailureCode.INVALID_REQUEST,
@@ -295,25 +297,25 @@ public final class PeerGate {
                             Map.of("cluster", cluster));
         }
         String theirs = exchange.header(PLACEMENT);
-        if (theirs != null && !agrees(theirs, exchange)) {
+        if (theirs != null && !isCompatiblePlacement(theirs, exchange)) {
             throw new KvorumException(
                     FailureCode.FOREIGN_CLUSTER,
-                    placementsDiffer(theirs, exchange.header(NODE)),
+                    describeMismatch(theirs, exchange.header(NODE)),
                     Map.of("cluster", cluster));
         }
     }
 
     /** The placement that currently assigns replicas to this node's keys. */
     Placement placement() {
-        Layout inForce = published.layout();
-        return inForce == null ? configured : inForce.ring().placement();
+        Layout layout = published.layout();
+        return layout == null ? configuredPlacement : layout.ring().placement();
     }
 
     /** Like {@link Placement#rangesOf}, but without building a ring if these are the current members. */
     KeyRanges rangesOf(String replica, RingMembers members) {
-        Layout inForce = published.layout();
-        return inForce != null && inForce.ring().members().equals(members)
-                ? inForce.ring().rangesOf(replica)
+        Layout layout = published.layout();
+        return layout != null && layout.ring().members().equals(members)
+                ? layout.ring().rangesOf(replica)
                 : placement().rangesOf(replica, members);
     }
 
@@ -322,16 +324,16 @@ public final class PeerGate {
      * Until then nodes must agree on N, except for a joining node that adopts the cluster's.
      */
     @SuppressWarnings("ReferenceEquality") // a changed layout is a new object, and comparing contents would be costly
-    private boolean agrees(String theirs, Exchange exchange) {
+    private boolean isCompatiblePlacement(String theirs, Exchange exchange) {
         Topology members = published.topology();
-        Layout inForce = published.layout();
-        if (inForce == comparedWith && theirs.equals(goodPlacement)) {
+        Layout layout = published.layout();
+        if (layout == acceptedForLayout && theirs.equals(acceptedPlacement)) {
             return true;
         }
         Placement own = placement();
         if (theirs.equals(own.toString()) || theirs.equals(own.vnodesText())) {
-            goodPlacement = theirs;
-            comparedWith = inForce;
+            acceptedPlacement = theirs;
+            acceptedForLayout = layout;
             return true;
         }
         if (!theirs.endsWith("," + own.vnodesText())) {
@@ -343,20 +345,20 @@ public final class PeerGate {
         }
         Applicant applicant = Applicant.parse(exchange.header(InternalHeaders.APPLICANT));
         return applicant != null
-                && tellsN(members)
-                && (!applicant.isNGiven() || applicant.makesGrow(members, own.n(), isNGiven));
+                && advertisesN(members)
+                && (!applicant.isNExplicit() || applicant.raisesReplicationFactor(members, own.n(), isNGiven));
     }
 
     /**
      * Whether joining nodes may adopt this node's N. They would use majorities for W and R, which might not intersect
      * other quorums.
      */
-    private boolean tellsN(Topology members) {
+    private boolean advertisesN(Topology members) {
         Levels own = published.levels();
-        Layout inForce = published.layout();
+        Layout layout = published.layout();
         if (own == null
-                || inForce == null
-                || !inForce.spec().equals(QuorumSpec.majoritiesOf(inForce.spec().n()))) {
+                || layout == null
+                || !layout.spec().equals(QuorumSpec.majoritiesOf(layout.spec().n()))) {
             return false;
         }
         // A lone member that has just started is about to use the level that it supports.
@@ -366,8 +368,8 @@ public final class PeerGate {
     }
 
     /** Adds this node's placement to the response, so that a joining node can adopt its N. */
-    void tellPlacement(Exchange exchange) {
-        if (tellsN(published.topology())) {
+    void addPlacementHeader(Exchange exchange) {
+        if (advertisesN(published.topology())) {
             exchange.putHeader(PLACEMENT, placement().toString());
         }
     }
@@ -376,7 +378,7 @@ public final class PeerGate {
      * Describes a placement mismatch. The text is usually read in the other node's log, so it names both nodes, and
      * says which one can be changed if this node knows.
      */
-    private String placementsDiffer(String theirs, String callerOrNull) {
+    private String describeMismatch(String theirs, String callerOrNull) {
         String caller = callerOrNull == null ? "the sender" : callerOrNull;
         String placement = placement().toString();
         Topology members = published.topology();
@@ -417,12 +419,14 @@ public final class PeerGate {
         }
     }
 
-    private long millis(String header) {
-        return header == null ? defaultMillis : Math.min(maxMillis, number(InternalHeaders.DEADLINE, header));
+    private long timeoutMillis(String header) {
+        return header == null
+                ? defaultTimeoutMillis
+                : Math.min(maxTimeoutMillis, number(InternalHeaders.DEADLINE, header));
     }
 
     /** @throws KvorumException DEADLINE_EXPIRED if the caller no longer waits for the response */
-    static void requireTime(Exchange exchange, long deadlineNanos) {
+    static void checkDeadline(Exchange exchange, long deadlineNanos) {
         if (exchange.remainingMillis(deadlineNanos) <= 0) {
             throw new KvorumException(FailureCode.DEADLINE_EXPIRED, "The request timed out before processing began");
         }
@@ -432,11 +436,11 @@ public final class PeerGate {
      * Completes when this node has learned the caller's incarnations and topology; at once if the two nodes already
      * agree.
      */
-    Future<Void> caughtUp(Exchange exchange, long deadlineNanos) {
-        Future<Void> heard = heard(exchange, deadlineNanos);
-        return heard.succeeded()
-                ? topologyCaughtUp(exchange, deadlineNanos)
-                : heard.compose(done -> topologyCaughtUp(exchange, deadlineNanos));
+    Future<Void> syncWithCaller(Exchange exchange, long deadlineNanos) {
+        Future<Void> observed = observeCaller(exchange, deadlineNanos);
+        return observed.succeeded()
+                ? syncTopology(exchange, deadlineNanos)
+                : observed.compose(done -> syncTopology(exchange, deadlineNanos));
     }
 
     /**
@@ -444,65 +448,66 @@ public final class PeerGate {
      * because the response carries this node's incarnation and overwrites what the caller remembered of it.
      * Fails if the caller belongs to another cluster with the same name.
      */
-    Future<Void> heard(Exchange exchange, long deadlineNanos) {
+    Future<Void> observeCaller(Exchange exchange, long deadlineNanos) {
         String caller = exchange.header(NODE);
         String incarnation = exchange.header(INCARNATION);
-        Incarnations told = published.incarnations();
-        if (caller == null || incarnation == null || told == null) {
-            return AT_ONCE;
+        Incarnations incarnations = published.incarnations();
+        if (caller == null || incarnation == null || incarnations == null) {
+            return DONE;
         }
         if (clusterId == null || !clusterId.equals(exchange.header(CLUSTER_ID))) {
             PeerIdentity peer = InternalHeaders.identity(exchange::header, exchange.header(ADDRESS));
-            if (peer.needsCheck(known, told)) {
-                checked(peer.address());
+            if (peer.needsCheck(cachedTopology, incarnations)) {
+                checkAddress(peer.address());
                 return bus.ask(
                                 new CheckCluster(peer, exchange.header(RECEIVER) != null),
-                                exchange.waitMillis(deadlineNanos))
-                        .compose(same -> hear(exchange, caller, incarnation, deadlineNanos));
+                                exchange.busTimeoutMillis(deadlineNanos))
+                        .compose(same -> recordIncarnations(exchange, caller, incarnation, deadlineNanos));
             }
         }
-        return hear(exchange, caller, incarnation, deadlineNanos);
+        return recordIncarnations(exchange, caller, incarnation, deadlineNanos);
     }
 
-    private Future<Void> hear(Exchange exchange, String caller, String incarnation, long deadlineNanos) {
-        hearLevels(exchange, caller);
+    private Future<Void> recordIncarnations(Exchange exchange, String caller, String incarnation, long deadlineNanos) {
+        recordLevels(exchange, caller);
         if (published.incarnations().agree(caller, incarnation, exchange.header(KNOWS))) {
-            return AT_ONCE;
+            return DONE;
         }
-        Hear hear = new Hear(caller, incarnation, exchange.header(KNOWS));
-        return bus.ask(hear, exchange.waitMillis(deadlineNanos));
+        Hear message = new Hear(caller, incarnation, exchange.header(KNOWS));
+        return bus.ask(message, exchange.busTimeoutMillis(deadlineNanos));
     }
 
     /**
      * Passes the caller's levels to the coordinator without waiting. The levels of a caller with a different member
      * list are ignored for now, which is harmless because every call carries them.
      */
-    private void hearLevels(Exchange exchange, String caller) {
-        String said = exchange.header(LEVEL);
+    private void recordLevels(Exchange exchange, String caller) {
+        String callerLevels = exchange.header(LEVEL);
         String digest = exchange.header(TOPOLOGY);
-        if (!published.levels().agree(caller, said) && known.digest().equals(digest)) {
-            bus.ask(new HearLevels(caller, said, digest), defaultMillis);
+        if (!published.levels().agree(caller, callerLevels)
+                && cachedTopology.digest().equals(digest)) {
+            bus.ask(new HearLevels(caller, callerLevels, digest), defaultTimeoutMillis);
         }
     }
 
-    private Future<Void> topologyCaughtUp(Exchange exchange, long deadlineNanos) {
+    private Future<Void> syncTopology(Exchange exchange, long deadlineNanos) {
         String epoch = exchange.header(EPOCH);
         String digest = exchange.header(TOPOLOGY);
-        if (epoch == null || digest == null || (digest.equals(known.digest()) && epoch.equals(knownEpoch))) {
-            return AT_ONCE;
+        if (epoch == null || digest == null || (digest.equals(cachedTopology.digest()) && epoch.equals(cachedEpoch))) {
+            return DONE;
         }
         String address = exchange.header(ADDRESS);
         if (address == null) {
-            return AT_ONCE;
+            return DONE;
         }
-        CatchUp catchUp = new CatchUp(number(InternalHeaders.EPOCH, epoch), digest, checked(address));
-        return bus.ask(catchUp, exchange.waitMillis(deadlineNanos)).map(done -> {
-            requireTime(exchange, deadlineNanos);
+        CatchUp catchUp = new CatchUp(number(InternalHeaders.EPOCH, epoch), digest, checkAddress(address));
+        return bus.ask(catchUp, exchange.busTimeoutMillis(deadlineNanos)).map(done -> {
+            checkDeadline(exchange, deadlineNanos);
             return null;
         });
     }
 
-    private static String checked(String address) {
+    private static String checkAddress(String address) {
         try {
             return new Member("sender", address).address();
         } catch (IllegalArgumentException e) {

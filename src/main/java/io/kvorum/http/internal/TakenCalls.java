@@ -11,9 +11,9 @@ import java.util.LinkedHashSet;
  * duplicate may arrive at another of its servers. Callable from any thread.
  */
 public final class TakenCalls {
-    private static final int REMEMBERED = 10_000;
+    private static final int CAPACITY = 10_000;
 
-    private final LinkedHashSet<String> taken = new LinkedHashSet<>();
+    private final LinkedHashSet<String> recentIds = new LinkedHashSet<>();
 
     /**
      * Accepts a call unless it is a duplicate.
@@ -22,15 +22,15 @@ public final class TakenCalls {
      * @throws KvorumException OUTCOME_UNKNOWN if the call was accepted before, because only the first response reports
      *     its outcome
      */
-    synchronized void take(String id) {
+    synchronized void register(String id) {
         if (id == null) {
             return;
         }
-        if (!taken.add(id)) {
+        if (!recentIds.add(id)) {
             throw new KvorumException(FailureCode.OUTCOME_UNKNOWN, "Duplicate request " + id + " was ignored");
         }
-        if (taken.size() > REMEMBERED) {
-            Iterator<String> eldest = taken.iterator();
+        if (recentIds.size() > CAPACITY) {
+            Iterator<String> eldest = recentIds.iterator();
             eldest.next();
             eldest.remove();
         }

@@ -47,10 +47,11 @@ final class TransferRoutes {
 
     /** Serves one page, which ends with the cursor for the next; see {@link TransferCodec}. */
     Future<Answer> next(Exchange exchange) {
-        long deadline = gate.enter(exchange, true);
+        long deadline = gate.accept(exchange, true);
         return JsonBodies.read(exchange, PeerCalls.TRANSFER.route(), config, deadline)
                 .map(TransferCodec::decodeRequest)
-                .compose(asked -> gate.caughtUp(exchange, deadline).compose(ready -> next(exchange, asked, deadline)));
+                .compose(asked ->
+                        gate.syncWithCaller(exchange, deadline).compose(ready -> next(exchange, asked, deadline)));
     }
 
     private TransferCursors cursors(TransferRequest request) {
@@ -66,7 +67,7 @@ final class TransferRoutes {
         }
         // Send the current member list. With the list from before the call, the caller would conclude that this node is
         // behind.
-        gate.tellTopology(exchange);
+        gate.addTopologyHeaders(exchange);
         Slice page = new Slice(slice.lines(), slice.digests(), cursors.of(slice.cursor()), slice.total());
         return Answer.lines(TransferCodec.encodePage(page, cursors.state()));
     }
@@ -80,7 +81,7 @@ final class TransferRoutes {
         TransferRequest request = asked.request();
         Predicate<String> wanted = asked.cursor() == null ? wanted(request) : null;
         TransferCursors cursors = cursors(request);
-        long wait = exchange.waitMillis(deadline);
+        long wait = exchange.busTimeoutMillis(deadline);
         if (request.scan().equals(TransferScan.OFFER) && gate.uses(Level.INDEPENDENT_RANGES)) {
             return ask(new OnlySlice(wanted), wait)
                     .map(only -> only.slice() == null
@@ -92,7 +93,8 @@ final class TransferRoutes {
     }
 
     private <A> Future<A> ask(BusMessage<A> message, long waitMillis) {
-        return bus.ask(message, waitMillis).recover(failure -> Future.failedFuture(RequestRules.ofRead(failure)));
+        return bus.ask(message, waitMillis)
+                .recover(failure -> Future.failedFuture(RequestRules.asReadFailure(failure)));
     }
 
     private Predicate<String> wanted(TransferRequest request) {
@@ -105,7 +107,7 @@ final class TransferRoutes {
     }
 
     private Answer offer(Exchange exchange, TransferCursors cursors, SliceOrSize size) {
-        gate.tellTopology(exchange);
+        gate.addTopologyHeaders(exchange);
         return Answer.lines(TransferCodec.encodeOffer(
                 new TransferOffer(cursors.incarnation(), cursors.state(), size.records(), size.inKeyOrder())));
     }

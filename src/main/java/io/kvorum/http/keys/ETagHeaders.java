@@ -43,11 +43,11 @@ final class ETagHeaders {
      * Whether the client already has this exact value. Only a matching tag counts, because programs that send {@code *}
      * or anything else with every request rely on getting the value.
      */
-    static boolean isKnownToReader(Exchange exchange, String tag) {
-        String known = exchange.headerList(IF_NONE_MATCH);
+    static boolean matchesIfNoneMatch(Exchange exchange, String tag) {
+        String header = exchange.headerList(IF_NONE_MATCH);
         try {
-            return known != null && ETags.ofIfNoneMatch(known).tags().contains(tag);
-        } catch (KvorumException namesNoValue) {
+            return header != null && ETags.ofIfNoneMatch(header).tags().contains(tag);
+        } catch (KvorumException malformed) {
             return false;
         }
     }

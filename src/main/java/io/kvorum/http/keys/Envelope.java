@@ -12,15 +12,15 @@ enum Envelope {
     /** No envelope: the body is the value, byte for byte. */
     NONE,
     /** An envelope, because the content type is JSON. */
-    SAID,
+    DECLARED,
     /** An envelope, assumed because there is no content type, as with {@code curl -T}. */
     ASSUMED,
     /** An envelope labeled as a form. {@code curl -d} labels every body that way, and no user means to store a form. */
     FORM;
 
     private static final String BYTES = "Content-Type: " + MediaType.BYTES_NAME;
-    private static final String AS_IT_IS = BYTES + " to store the body as is";
-    private static final String HOW_TO_WRAP = ". Send {\"value\":…}, or add ?raw to store a JSON body as the value";
+    private static final String RAW_BODY_ADVICE = BYTES + " to store the body as is";
+    private static final String ENVELOPE_ADVICE = ". Send {\"value\":…}, or add ?raw to store a JSON body as the value";
 
     /**
      * Classifies the body of a PUT by its content type.
@@ -28,10 +28,10 @@ enum Envelope {
      * @throws KvorumException UNSUPPORTED_MEDIA_TYPE if the body cannot be JSON in UTF-8, and is unlikely to be meant
      *     as a value
      */
-    static Envelope said(MediaType type, Accept accept) {
+    static Envelope classify(MediaType type, Accept accept) {
         if (type.isJson()) {
             type.requireUtf8();
-            return SAID;
+            return DECLARED;
         }
         // A client that accepts only JSON is a program, most often Kvorum's own client, and means the type that it
         // names.
@@ -54,23 +54,24 @@ enum Envelope {
      *
      * @param isRaw whether the request said that its JSON is the value itself
      */
-    KvorumException explained(KvorumException refusal, byte[] body, boolean isRaw) {
+    KvorumException withAdvice(KvorumException refusal, byte[] body, boolean isRaw) {
         if (refusal.code() != FailureCode.INVALID_REQUEST) {
             return refusal;
         }
-        String problem = refusal.getMessage() + (!isRaw && (this == FORM || isBareDocument(body)) ? HOW_TO_WRAP : "");
+        String problem =
+                refusal.getMessage() + (!isRaw && (this == FORM || isBareDocument(body)) ? ENVELOPE_ADVICE : "");
         return switch (this) {
-            case SAID -> new KvorumException(FailureCode.INVALID_REQUEST, problem, refusal.facts());
+            case DECLARED -> new KvorumException(FailureCode.INVALID_REQUEST, problem, refusal.facts());
             case ASSUMED ->
                 new KvorumException(
                         FailureCode.INVALID_REQUEST,
-                        problem + ". A body without a Content-Type is parsed as JSON; send " + AS_IT_IS,
+                        problem + ". A body without a Content-Type is parsed as JSON; send " + RAW_BODY_ADVICE,
                         refusal.facts());
             case FORM ->
                 new KvorumException(
                         FailureCode.UNSUPPORTED_MEDIA_TYPE,
                         problem + ". A body sent as " + MediaType.FORM_NAME + " (curl -d) is parsed as JSON; send "
-                                + AS_IT_IS);
+                                + RAW_BODY_ADVICE);
             case NONE -> refusal;
         };
     }

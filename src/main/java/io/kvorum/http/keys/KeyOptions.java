@@ -29,17 +29,17 @@ public final class KeyOptions {
     private static final Map<Operation, KeyOptions> ALL = Operation.table(operation -> true, KeyOptions::new);
 
     private final Operation operation;
-    private final List<RequestField<?>> inQuery;
+    private final List<RequestField<?>> queryFields;
     private final List<String> parameters;
     /** The options that may appear in headers or the body. */
-    private final List<RequestField<?>> beside;
+    private final List<RequestField<?>> headerAndBodyFields;
 
     private KeyOptions(Operation operation) {
         this.operation = operation;
-        this.inQuery = RequestFields.options(field -> field.isIn(Place.QUERY) && isTaken(field, operation));
-        this.parameters = inQuery.stream().map(RequestField::name).toList();
-        this.beside = RequestFields.options(
-                field -> field.isOn(operation) && (field.isIn(Place.HEADER) || field.isIn(Place.BODY)));
+        this.queryFields = RequestFields.options(field -> field.isIn(Place.QUERY) && isAccepted(field, operation));
+        this.parameters = queryFields.stream().map(RequestField::name).toList();
+        this.headerAndBodyFields = RequestFields.options(
+                field -> field.appliesTo(operation) && (field.isIn(Place.HEADER) || field.isIn(Place.BODY)));
     }
 
     public static KeyOptions of(Operation operation) {
@@ -50,16 +50,18 @@ public final class KeyOptions {
      * Whether an operation accepts an option. Every operation on a key also accepts the options of the others, which
      * have no effect on it.
      */
-    private static boolean isTaken(RequestField<?> field, Operation operation) {
-        return operation.isOfKey()
-                ? Arrays.stream(Operation.values()).anyMatch(other -> other.isOfKey() && field.isOn(other))
-                : field.isOn(operation);
+    private static boolean isAccepted(RequestField<?> field, Operation operation) {
+        return operation.isSingleKey()
+                ? Arrays.stream(Operation.values()).anyMatch(other -> other.isSingleKey() && field.appliesTo(other))
+                : field.appliesTo(operation);
     }
 
     /** Reads the options in the query. */
-    public RequestOptions inQuery(Exchange exchange, String key) {
+    public RequestOptions parseQuery(Exchange exchange, String key) {
         QueryParameters query = exchange.parameters(parameters);
-        return query.isEmpty() ? RequestOptions.NONE : RequestOptions.read(operation, key, inQuery, query::said);
+        return query.isEmpty()
+                ? RequestOptions.NONE
+                : RequestOptions.parse(operation, key, queryFields, query::rawValue);
     }
 
     /**
@@ -68,36 +70,37 @@ public final class KeyOptions {
      * @param query the options already read from the query
      * @param body null if the body is not a JSON object
      */
-    RequestOptions all(RequestOptions query, Exchange exchange, JsonFields body, String key) {
-        RequestOptions others = RequestOptions.read(operation, key, beside, field -> said(exchange, body, field));
+    RequestOptions parseAll(RequestOptions query, Exchange exchange, JsonFields body, String key) {
+        RequestOptions fromHeadersAndBody =
+                RequestOptions.parse(operation, key, headerAndBodyFields, field -> rawValue(exchange, body, field));
         for (RequestField<?> field : ALSO_IN_BODY) {
             if (query.get(field) != null
-                    && others.get(field) != null
-                    && !query.get(field).equals(others.get(field))) {
+                    && fromHeadersAndBody.get(field) != null
+                    && !query.get(field).equals(fromHeadersAndBody.get(field))) {
                 throw new KvorumException(
                         FailureCode.INVALID_REQUEST,
                         "The query parameter \"" + field.name()
                                 + "\" conflicts with the same field in the body; send only one");
             }
         }
-        return query.and(others);
+        return query.and(fromHeadersAndBody);
     }
 
-    private static Object said(Exchange exchange, JsonFields body, RequestField<?> field) {
+    private static Object rawValue(Exchange exchange, JsonFields body, RequestField<?> field) {
         CharSequence name = HEADERS.get(field);
         String header = name == null ? null : exchange.header(name);
-        Object member = body == null ? null : body.get(field.name());
+        Object fromBody = body == null ? null : body.get(field.name());
         if (header == null) {
-            return member;
+            return fromBody;
         }
-        Object said =
-                field.said(Place.HEADER, RequestFields.CONDITIONS.contains(field) ? exchange.headerList(name) : header);
-        if (member != null && !member.equals(said)) {
+        Object fromHeader = field.rawValue(
+                Place.HEADER, RequestFields.CONDITIONS.contains(field) ? exchange.headerList(name) : header);
+        if (fromBody != null && !fromBody.equals(fromHeader)) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
                     "The " + name + " header conflicts with the \"" + field.name()
                             + "\" field in the body; send only one");
         }
-        return said;
+        return fromHeader;
     }
 }

@@ -59,10 +59,10 @@ public final class KeyRoutes {
     private final Admission admission;
     private final RequestRules rules;
     /** The limit on a body that is the value itself. */
-    private final int maxValue;
+    private final int maxValueBytes;
 
     /** The limit on a JSON body, in which the value may be escaped or in base64. */
-    private final int maxJson;
+    private final int maxJsonBytes;
 
     /** A longer context is sent only in the body. */
     private final int maxContextHeader;
@@ -73,8 +73,8 @@ public final class KeyRoutes {
         this.watches = watches;
         this.admission = admission;
         this.rules = rules;
-        this.maxValue = limits.valueBytes();
-        this.maxJson = limits.valueJsonBytes();
+        this.maxValueBytes = limits.valueBytes();
+        this.maxJsonBytes = limits.valueJsonBytes();
         this.maxContextHeader = limits.headerBytes() / 2;
     }
 
@@ -82,54 +82,56 @@ public final class KeyRoutes {
     private record Target(Operation operation, String key, RequestOptions options, long timeoutMillis) {
         /** All options of the request, including those in its headers and body. */
         RequestOptions options(Exchange exchange, JsonFields body) {
-            return KeyOptions.of(operation).all(options, exchange, body, key);
+            return KeyOptions.of(operation).parseAll(options, exchange, body, key);
         }
     }
 
-    private Target target(Operation operation, Exchange exchange) {
+    private Target parseTarget(Operation operation, Exchange exchange) {
         if (operation.isWrite()) {
             IdempotencyKey.warnIfSent(exchange);
         }
         String key = RequestKeys.decode(exchange.rawKey(), rules);
         Gateway.authorize(exchange.caller(), operation, key);
-        RequestOptions options = KeyOptions.of(operation).inQuery(exchange, key);
+        RequestOptions options = KeyOptions.of(operation).parseQuery(exchange, key);
         return new Target(operation, key, options, rules.timeoutMillis(options.get(RequestFields.TIMEOUT)));
     }
 
     public Future<Answer> get(Exchange exchange) {
-        Target target = target(Operation.GET, exchange);
+        Target target = parseTarget(Operation.GET, exchange);
         Accept accept = Accept.of(exchange);
         if (target.options().get(RequestFields.WAIT) != null) {
-            return getWhenChanged(exchange, target, accept);
+            return longPoll(exchange, target, accept);
         }
         long deadline = exchange.deadlineNanos(target.timeoutMillis());
-        ReadRequest request = new ReadRequest(target.key(), target.options(), deadline, exchange.waits());
-        long waitMillis = RequestRules.waitMillis(target.timeoutMillis());
+        ReadRequest request = new ReadRequest(target.key(), target.options(), deadline, exchange.newWaits());
+        long busTimeoutMillis = RequestRules.busTimeoutMillis(target.timeoutMillis());
         return gateway.get(
                 exchange.caller(),
                 request,
-                waitMillis,
-                answer -> Future.succeededFuture(found(exchange, target, accept, answer)));
+                busTimeoutMillis,
+                answer -> Future.succeededFuture(toReadResponse(exchange, target, accept, answer)));
     }
 
     /**
      * Serves a long poll. Unlike a read that does not wait, it refuses a malformed {@code If-None-Match}, and lets
      * {@code *} match any value.
      */
-    private Future<Answer> getWhenChanged(Exchange exchange, Target target, Accept accept) {
+    private Future<Answer> longPoll(Exchange exchange, Target target, Accept accept) {
         RequestOptions options = target.options(exchange, null);
         WaitingRead read = watches.read(
-                exchange::reauthenticated, target.key(), options, target.timeoutMillis(), exchange::beginFollowing);
-        exchange.whenGone(read::cancel);
-        boolean knowsAny = ETags.ANY.equals(options.get(RequestFields.IF_NONE_MATCH));
+                exchange::withCurrentRights, target.key(), options, target.timeoutMillis(), exchange::beginFollowing);
+        exchange.onDisconnect(read::cancel);
+        boolean matchesAny = ETags.ANY.equals(options.get(RequestFields.IF_NONE_MATCH));
         return read.answer().map(answer -> {
-            Answer found = found(exchange, target, accept, answer);
-            return knowsAny ? Answer.notModified() : found;
+            Answer response = toReadResponse(exchange, target, accept, answer);
+            return matchesAny ? Answer.notModified() : response;
         });
     }
 
-    private Answer found(Exchange exchange, Target target, Accept accept, ReadAnswer answer) {
-        String context = answer.versioned().wasWritten() ? contextOf(exchange, answer.key(), answer.versioned()) : null;
+    private Answer toReadResponse(Exchange exchange, Target target, Accept accept, ReadAnswer answer) {
+        String context = answer.versioned().wasWritten()
+                ? encodeAndPutContext(exchange, answer.key(), answer.versioned())
+                : null;
         Sibling only = AnswerJson.onlyValue(answer.versioned());
         if (only == null) {
             if (!AnswerJson.isFound(answer)) {
@@ -140,19 +142,19 @@ public final class KeyRoutes {
         if (only.expiresMillis() != Expiry.NEVER_MILLIS) {
             exchange.putHeader(EXPIRES, ExpiryText.moment(only.expiresMillis()));
         }
-        String raw = target.options().has(RequestFields.RAW)
+        String rawType = target.options().isTrue(RequestFields.RAW)
                 ? RawForm.type(only.value())
-                : accept.namesDetached() ? null : RawForm.typeOrNull(accept, only.value());
+                : accept.listsDetached() ? null : RawForm.negotiateTypeOrNull(accept, only.value());
         String etag = ETags.of(only);
         ETagHeaders.put(exchange, etag);
-        if (ETagHeaders.isKnownToReader(exchange, etag)) {
+        if (ETagHeaders.matchesIfNoneMatch(exchange, etag)) {
             return Answer.notModified();
         }
         byte[] value = only.value().bytes();
-        if (raw != null) {
-            return sandboxed(exchange, raw, List.of(value));
+        if (rawType != null) {
+            return sandboxed(exchange, rawType, List.of(value));
         }
-        if (value.length >= DetachedForm.MIN_BYTES && accept.namesDetached()) {
+        if (value.length >= DetachedForm.MIN_BYTES && accept.listsDetached()) {
             return sandboxed(exchange, DetachedForm.TYPE, List.of(AnswerJson.foundDetached(answer, context), value));
         }
         return Answer.json(AnswerJson.found(answer, context));
@@ -166,7 +168,7 @@ public final class KeyRoutes {
     }
 
     /** Refuses a partial PUT, whose part would otherwise replace the whole value (RFC 9110, section 14.5). */
-    private static void requireWhole(Exchange exchange) {
+    private static void requireNoContentRange(Exchange exchange) {
         if (exchange.header(CONTENT_RANGE) != null) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
@@ -175,57 +177,57 @@ public final class KeyRoutes {
     }
 
     public Future<Answer> put(Exchange exchange) {
-        Target target = target(Operation.PUT, exchange);
-        requireWhole(exchange);
+        Target target = parseTarget(Operation.PUT, exchange);
+        requireNoContentRange(exchange);
         String header = exchange.header(HttpHeaders.CONTENT_TYPE);
         MediaType type = MediaType.parse(header);
         Accept accept = Accept.of(exchange);
         accept.require(MediaType.JSON_NAME);
         exchange.requireBody();
-        Envelope envelope = header == null ? Envelope.ASSUMED : Envelope.said(type, accept);
-        return exchange.body(envelope == Envelope.NONE ? maxValue : maxJson)
-                .compose(body -> admission.pass(
+        Envelope envelope = header == null ? Envelope.ASSUMED : Envelope.classify(type, accept);
+        return exchange.body(envelope == Envelope.NONE ? maxValueBytes : maxJsonBytes)
+                .compose(body -> admission.throttle(
                         body.length,
                         target.timeoutMillis(),
-                        () -> write(exchange, target, put(target, envelope, header, body))));
+                        () -> write(exchange, target, parsePutBody(target, envelope, header, body))));
     }
 
-    private Answer written(Exchange exchange, Operation operation, RequestOptions options, WriteAnswer answer) {
+    private Answer toWriteResponse(Exchange exchange, Operation operation, RequestOptions options, WriteAnswer answer) {
         boolean returnsValue = WriteRequest.returnsValue(options);
         if (operation == Operation.DELETE) {
-            String context = contextOf(exchange, answer.key(), answer.versioned());
+            String context = encodeAndPutContext(exchange, answer.key(), answer.versioned());
             return Answer.json(returnsValue ? AnswerJson.taken(answer, context) : AnswerJson.deleted(answer, context));
         }
         ETagHeaders.put(exchange, AnswerJson.etagOrNull(answer.versioned()));
-        return Answer.json(
-                AnswerJson.written(answer, contextOf(exchange, answer.key(), answer.versioned()), returnsValue));
+        return Answer.json(AnswerJson.written(
+                answer, encodeAndPutContext(exchange, answer.key(), answer.versioned()), returnsValue));
     }
 
-    private WriteBody put(Target target, Envelope envelope, String type, byte[] body) {
+    private WriteBody parsePutBody(Target target, Envelope envelope, String type, byte[] body) {
         if (envelope == Envelope.NONE) {
             return new WriteBody(new Value(body, type), null);
         }
         try {
-            byte[] json = JsonBodies.withoutMark(body);
-            return target.options().has(RequestFields.RAW) ? WriteBody.raw(json, rules) : WriteBody.put(json, rules);
+            byte[] json = JsonBodies.stripBom(body);
+            return target.options().isTrue(RequestFields.RAW) ? WriteBody.raw(json, rules) : WriteBody.put(json, rules);
         } catch (KvorumException refusal) {
-            throw envelope.explained(refusal, body, target.options().has(RequestFields.RAW));
+            throw envelope.withAdvice(refusal, body, target.options().isTrue(RequestFields.RAW));
         }
     }
 
     /** Serves any write other than a put. The body, if there is one, holds only options. */
     public Future<Answer> writeWithoutValue(Operation operation, Exchange exchange) {
-        Target target = target(operation, exchange);
+        Target target = parseTarget(operation, exchange);
         Accept.of(exchange).require(MediaType.JSON_NAME);
         // Use the same limit as a put, because a context that fits in a put must fit here too.
-        return exchange.body(maxJson)
-                .compose(body -> admission.pass(
+        return exchange.body(maxJsonBytes)
+                .compose(body -> admission.throttle(
                         body.length,
                         target.timeoutMillis(),
-                        () -> write(exchange, target, withoutValue(operation, exchange, body))));
+                        () -> write(exchange, target, parseOptionsBody(operation, exchange, body))));
     }
 
-    private static WriteBody withoutValue(Operation operation, Exchange exchange, byte[] body) {
+    private static WriteBody parseOptionsBody(Operation operation, Exchange exchange, byte[] body) {
         if (body.length == 0) {
             return WriteBody.withoutValue(operation, body);
         }
@@ -237,7 +239,7 @@ public final class KeyRoutes {
             JsonBodies.requireJson(exchange);
         }
         try {
-            return WriteBody.withoutValue(operation, JsonBodies.withoutMark(body));
+            return WriteBody.withoutValue(operation, JsonBodies.stripBom(body));
         } catch (KvorumException refusal) {
             if (form) {
                 JsonBodies.requireJson(exchange);
@@ -248,7 +250,7 @@ public final class KeyRoutes {
 
     private Future<Answer> write(Exchange exchange, Target target, WriteBody body) {
         long deadline = exchange.deadlineNanos(target.timeoutMillis());
-        RequestOptions options = target.options(exchange, body.members());
+        RequestOptions options = target.options(exchange, body.fields());
         Future<WriteAnswer> answer = gateway.write(
                 exchange.caller(),
                 target.operation(),
@@ -256,17 +258,17 @@ public final class KeyRoutes {
                 body.value(),
                 options,
                 deadline,
-                exchange.waitMillis(deadline),
+                exchange.busTimeoutMillis(deadline),
                 exchange.abandonment(target.timeoutMillis()),
-                exchange.waits());
+                exchange.newWaits());
         return (WriteRequest.needsPaxos(options)
-                        ? answer.andThen(done -> showStanding(exchange, done.cause()))
+                        ? answer.andThen(done -> addCurrentVersionHeaders(exchange, done.cause()))
                         : answer)
-                .map(written -> written(exchange, target.operation(), options, written));
+                .map(written -> toWriteResponse(exchange, target.operation(), options, written));
     }
 
     /** Adds the headers that a read would have had to the response for a failed condition. */
-    private void showStanding(Exchange exchange, Throwable failureOrNull) {
+    private void addCurrentVersionHeaders(Exchange exchange, Throwable failureOrNull) {
         if (failureOrNull instanceof KvorumException failed && failed.code() == FailureCode.PRECONDITION_FAILED) {
             if (failed.facts().get("etag") instanceof String etag) {
                 ETagHeaders.put(exchange, etag);
@@ -281,7 +283,7 @@ public final class KeyRoutes {
     }
 
     /** Encodes the context for a response body, and also sets it as a header. */
-    private String contextOf(Exchange exchange, String key, Versioned versioned) {
+    private String encodeAndPutContext(Exchange exchange, String key, Versioned versioned) {
         String context = ContextToken.of(versioned).encode(key);
         putContext(exchange, context);
         return context;

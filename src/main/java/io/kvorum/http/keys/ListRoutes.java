@@ -44,7 +44,7 @@ public final class ListRoutes {
 
     /** Responds with one page as a JSON object, or with a stream of lines if the client prefers NDJSON. */
     public Future<Answer> list(Exchange exchange) {
-        RequestOptions options = KeyOptions.of(Operation.LIST).inQuery(exchange, null);
+        RequestOptions options = KeyOptions.of(Operation.LIST).parseQuery(exchange, null);
         Accept accept = Accept.of(exchange);
         float lines = accept.quality(MediaType.NDJSON_NAME);
         float json = accept.quality(MediaType.JSON_NAME);
@@ -53,7 +53,7 @@ public final class ListRoutes {
         }
         boolean isStream = lines > json;
         ListWalk walk = walk(exchange, options);
-        return isStream && !options.has(RequestFields.COUNT)
+        return isStream && !options.isTrue(RequestFields.COUNT)
                 ? new Lines(walk, options.get(RequestFields.LIMIT)).answer()
                 : walk.answer(exchange::keepOpen)
                         .map(body -> Answer.of(200, isStream ? MediaType.NDJSON_IN_UTF8 : MediaType.JSON_NAME, body));
@@ -62,7 +62,7 @@ public final class ListRoutes {
     /** Responds with one page of keys, and with those of their values that the caller does not have yet. */
     public Future<Answer> backupPage(Exchange exchange) {
         QueryParameters unused = exchange.parameters(BACKUP_PARAMETERS);
-        RequestOptions options = KeyOptions.of(Operation.LIST).inQuery(exchange, null);
+        RequestOptions options = KeyOptions.of(Operation.LIST).parseQuery(exchange, null);
         Accept.of(exchange).require(MediaType.NDJSON_NAME);
         ListWalk walk = walk(exchange, options.with(RequestFields.VALUES, true));
         exchange.requireBody();

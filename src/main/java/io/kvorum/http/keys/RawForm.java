@@ -21,7 +21,7 @@ final class RawForm {
     static String type(Value value) {
         return value.isJson()
                 ? MediaType.JSON_NAME
-                : value.contentType() == null && Utf8.isValid(value.bytes()) ? TEXT : typeOfBytes(value);
+                : value.contentType() == null && Utf8.isValid(value.bytes()) ? TEXT : storedType(value);
     }
 
     /**
@@ -30,12 +30,12 @@ final class RawForm {
      * @return null if the client gets JSON, as every client does unless it prefers the raw bytes
      * @throws KvorumException NOT_ACCEPTABLE
      */
-    static String typeOrNull(Accept accept, Value value) {
-        if (accept.takesAnything() || accept.isJsonOnly()) {
+    static String negotiateTypeOrNull(Accept accept, Value value) {
+        if (accept.acceptsAnything() || accept.isJsonOnly()) {
             return null;
         }
         float json = accept.quality(MediaType.JSON_NAME);
-        String type = typeOfBytes(value);
+        String type = storedType(value);
         boolean envelope = MediaType.nameOf(type).equals(MediaType.JSON_NAME);
         float raw = Math.max(accept.quality(MediaType.BYTES_NAME), envelope ? 0 : accept.quality(type));
         if (value.contentType() == null
@@ -47,20 +47,20 @@ final class RawForm {
             throw Accept.notAcceptable(MediaType.JSON_NAME + ", " + MediaType.BYTES_NAME
                     + (value.contentType() == null ? ", " + TEXT_NAME : ", " + type));
         }
-        return raw > json || (raw == json && accept.isAddressBar() && isShown(type)) ? type : null;
+        return raw > json || (raw == json && accept.isBrowserNavigation() && isDisplayable(type)) ? type : null;
     }
 
     /**
      * The value's stored media type, validated again because another node may have accepted a type that is not valid in
      * a header.
      */
-    private static String typeOfBytes(Value value) {
+    private static String storedType(Value value) {
         String type = value.contentType();
         return type != null && RequestRules.isContentType(type) ? type : MediaType.BYTES_NAME;
     }
 
     /** Whether a browser can display the type, which in JSON would be a wall of Base64. */
-    private static boolean isShown(String type) {
+    private static boolean isDisplayable(String type) {
         String name = MediaType.nameOf(type);
         return name.startsWith("image/") || name.startsWith("audio/") || name.startsWith("video/");
     }

@@ -14,18 +14,18 @@ import java.util.Map;
  * The parsed body of a write.
  *
  * @param value the value to store; null in a delete or a patch
- * @param members the fields of the JSON object; null if the body is not one
+ * @param fields the fields of the JSON object; null if the body is not one
  */
-public record WriteBody(Value value, JsonFields members) {
+public record WriteBody(Value value, JsonFields fields) {
     private static final Map<Operation, JsonShape> SHAPES = Operation.table(Operation::isWrite, WriteBody::shape);
 
-    private static final WriteBody NOTHING = new WriteBody(null, null);
+    private static final WriteBody EMPTY = new WriteBody(null, null);
 
     private static JsonShape shape(Operation operation) {
         return JsonShape.ofRequest(
                 "The body",
                 operation.bodyExample(),
-                RequestFields.members(field -> field.isOn(operation) && field.isIn(Place.BODY)));
+                RequestFields.jsonFields(field -> field.appliesTo(operation) && field.isIn(Place.BODY)));
     }
 
     /**
@@ -34,8 +34,8 @@ public record WriteBody(Value value, JsonFields members) {
      * @throws KvorumException INVALID_REQUEST or TOO_LARGE
      */
     public static WriteBody put(byte[] body, RequestRules rules) {
-        JsonFields members = SHAPES.get(Operation.PUT).read(body);
-        return new WriteBody(rules.value(members), members);
+        JsonFields fields = SHAPES.get(Operation.PUT).read(body);
+        return new WriteBody(rules.value(fields), fields);
     }
 
     /**
@@ -54,7 +54,7 @@ public record WriteBody(Value value, JsonFields members) {
      */
     public static WriteBody withoutValue(Operation operation, byte[] body) {
         return body.length == 0
-                ? NOTHING
+                ? EMPTY
                 : new WriteBody(null, SHAPES.get(operation).read(body));
     }
 }

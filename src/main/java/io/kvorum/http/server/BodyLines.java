@@ -45,8 +45,8 @@ public final class BodyLines implements UploadTimeout.Upload {
         this.watch = uploads.add(this);
         request.handler(this::received);
         request.endHandler(end -> end(null));
-        request.exceptionHandler(broken -> end(BodyReader.broken(broken)));
-        BodyReader.goAhead(request);
+        request.exceptionHandler(broken -> end(BodyReader.readFailure(broken)));
+        BodyReader.sendContinue(request);
     }
 
     private void received(Buffer piece) {
@@ -144,10 +144,10 @@ public final class BodyLines implements UploadTimeout.Upload {
 
     /** Does nothing, because this reader reserves memory only for bytes that have arrived. */
     @Override
-    public void takesLong() {}
+    public void releaseUnusedMemory() {}
 
     @Override
-    public void giveUp(FailureCode code, String why) {
+    public void abort(FailureCode code, String why) {
         end(new KvorumException(code, why));
     }
 }

@@ -22,15 +22,15 @@ public final class BodyReader implements UploadTimeout.Upload {
      * The maximum initial buffer. Beyond it the buffer grows only as data arrives, because any client can declare a
      * large length.
      */
-    private static final int MADE_AT_FIRST = 64 * 1024;
+    private static final int MAX_INITIAL_CAPACITY = 64 * 1024;
 
-    private static final int GROWTH = 4;
+    private static final int GROWTH_FACTOR = 4;
 
     private final HttpServerRequest request;
     private final int limit;
     private final LongConsumer memory;
     private final Promise<byte[]> promise = Promise.promise();
-    private byte[] collected = EMPTY;
+    private byte[] buffer = EMPTY;
     /** The number of bytes received, which fill the start of the buffer. */
     private int length;
 
@@ -38,7 +38,7 @@ public final class BodyReader implements UploadTimeout.Upload {
     private int declared;
 
     /** The bytes reserved from the memory budget. */
-    private long taken;
+    private long reservedBytes;
 
     /**
      * @param memory receives each change in the body's memory before it happens, and may refuse an increase by throwing
@@ -55,21 +55,21 @@ public final class BodyReader implements UploadTimeout.Upload {
      * malformed, or with the refusal of the memory budget.
      */
     public Future<byte[]> read() {
-        long announced = declaredLength();
-        if (announced > limit) {
+        long contentLength = declaredLength();
+        if (contentLength > limit) {
             throw tooLarge();
         }
-        declared = (int) announced;
-        take(declared);
-        request.handler(this::received);
-        request.endHandler(end -> promise.tryComplete(whole()));
-        request.exceptionHandler(failure -> promise.tryFail(broken(failure)));
-        goAhead(request);
+        declared = (int) contentLength;
+        reserve(declared);
+        request.handler(this::onChunk);
+        request.endHandler(end -> promise.tryComplete(toBytes()));
+        request.exceptionHandler(failure -> promise.tryFail(readFailure(failure)));
+        sendContinue(request);
         return promise.future();
     }
 
     /** Sends 100 Continue to a client that waits for it before sending the body. */
-    static void goAhead(HttpServerRequest request) {
+    static void sendContinue(HttpServerRequest request) {
         if (request.version() != HttpVersion.HTTP_1_0
                 && "100-continue".equalsIgnoreCase(request.headers().get(HttpHeaders.EXPECT))) {
             request.response().writeContinue();
@@ -82,17 +82,17 @@ public final class BodyReader implements UploadTimeout.Upload {
     }
 
     @Override
-    public void takesLong() {
+    public void releaseUnusedMemory() {
         if (!promise.future().isComplete()) {
-            memory.accept(collected.length - taken);
-            taken = collected.length;
+            memory.accept(buffer.length - reservedBytes);
+            reservedBytes = buffer.length;
         }
     }
 
     @Override
-    public void giveUp(FailureCode code, String why) {
-        if (promise.tryFail(new KvorumException(code, why + " (" + length + " bytes received)"))) {
-            collected = EMPTY;
+    public void abort(FailureCode code, String reason) {
+        if (promise.tryFail(new KvorumException(code, reason + " (" + length + " bytes received)"))) {
+            buffer = EMPTY;
         }
     }
 
@@ -102,39 +102,39 @@ public final class BodyReader implements UploadTimeout.Upload {
         return header == null ? 0 : Long.parseLong(header.strip());
     }
 
-    private void take(int needed) {
-        if (needed > taken) {
-            memory.accept(needed - taken);
-            taken = needed;
+    private void reserve(int needed) {
+        if (needed > reservedBytes) {
+            memory.accept(needed - reservedBytes);
+            reservedBytes = needed;
         }
     }
 
-    private void received(Buffer chunk) {
+    private void onChunk(Buffer chunk) {
         if (promise.future().isComplete()) {
             return;
         }
         try {
-            makeRoom(chunk.length());
+            ensureCapacity(chunk.length());
         } catch (KvorumException refused) {
-            collected = EMPTY;
+            buffer = EMPTY;
             promise.fail(refused);
             return;
         }
-        chunk.getBytes(collected, length);
+        chunk.getBytes(buffer, length);
         length += chunk.length();
     }
 
-    private void makeRoom(int more) {
+    private void ensureCapacity(int more) {
         if (length + (long) more > limit) {
             throw tooLarge();
         }
         int needed = length + more;
-        if (needed > collected.length) {
-            int made = needed <= declared
-                    ? stepToDeclared(needed)
-                    : (int) Math.min(Math.max(needed, GROWTH * (long) collected.length), limit);
-            take(made);
-            collected = Arrays.copyOf(collected, made);
+        if (needed > buffer.length) {
+            int capacity = needed <= declared
+                    ? nextCapacity(needed)
+                    : (int) Math.min(Math.max(needed, GROWTH_FACTOR * (long) buffer.length), limit);
+            reserve(capacity);
+            buffer = Arrays.copyOf(buffer, capacity);
         }
     }
 
@@ -142,16 +142,16 @@ public final class BodyReader implements UploadTimeout.Upload {
      * Chooses the next buffer size by dividing down from the declared length, so that the last resize copies a quarter
      * of the body instead of nearly all of it.
      */
-    private int stepToDeclared(int needed) {
-        int room = declared;
-        while (room > MADE_AT_FIRST && room / GROWTH >= needed) {
-            room /= GROWTH;
+    private int nextCapacity(int needed) {
+        int capacity = declared;
+        while (capacity > MAX_INITIAL_CAPACITY && capacity / GROWTH_FACTOR >= needed) {
+            capacity /= GROWTH_FACTOR;
         }
-        return room;
+        return capacity;
     }
 
-    private byte[] whole() {
-        return length == collected.length ? collected : Arrays.copyOf(collected, length);
+    private byte[] toBytes() {
+        return length == buffer.length ? buffer : Arrays.copyOf(buffer, length);
     }
 
     private KvorumException tooLarge() {
@@ -159,7 +159,7 @@ public final class BodyReader implements UploadTimeout.Upload {
                 FailureCode.TOO_LARGE, "The body is larger than " + limit + " bytes", Map.of("limit", limit));
     }
 
-    static KvorumException broken(Throwable failure) {
+    static KvorumException readFailure(Throwable failure) {
         return new KvorumException(
                 FailureCode.INVALID_REQUEST,
                 failure instanceof HttpClosedException
@@ -177,7 +177,7 @@ public final class BodyReader implements UploadTimeout.Upload {
             }
         });
         request.endHandler(null);
-        request.exceptionHandler(quiet -> {});
+        request.exceptionHandler(ignored -> {});
         request.resume();
     }
 }

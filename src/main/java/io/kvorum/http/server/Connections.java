@@ -26,18 +26,18 @@ public final class Connections {
 
     private final ServerLoad load;
     private final ReservedConnections reserved;
-    private final IdleTimeout silence;
+    private final IdleTimeout idleTimeout;
     /** The allocator shared by all connections, created with the first one. */
     private AnswerBuffers buffers;
 
     /**
      * @param idleMillis how long a connection may be idle
-     * @param patienceMillis how long a connection beyond the limit may be idle
+     * @param reservedIdleMillis how long a connection beyond the limit may be idle
      */
-    public Connections(ServerLoad load, long idleMillis, long patienceMillis, Scheduler scheduler) {
+    public Connections(ServerLoad load, long idleMillis, long reservedIdleMillis, Scheduler scheduler) {
         this.load = load;
-        this.reserved = new ReservedConnections(load.limits().open(), patienceMillis, scheduler);
-        this.silence = new IdleTimeout(idleMillis, scheduler);
+        this.reserved = new ReservedConnections(load.limits().open(), reservedIdleMillis, scheduler);
+        this.idleTimeout = new IdleTimeout(idleMillis, scheduler);
     }
 
     /** The connections beyond the limit. */
@@ -48,9 +48,9 @@ public final class Connections {
     /**
      * Registers a new connection. Call it before anything is read.
      *
-     * @param below adds the handlers between HTTP and the socket; see {@link TlsPort#receive}
+     * @param channelInitializer adds the handlers between HTTP and the socket; see {@link TlsPort#receive}
      */
-    public void opened(HttpConnection connection, Consumer<Channel> below) {
+    public void opened(HttpConnection connection, Consumer<Channel> channelInitializer) {
         int open = load.connectionOpened();
         ConnectionLimits limits = load.limits();
         connection.closeHandler(closed -> {
@@ -72,8 +72,8 @@ public final class Connections {
             buffers = new AnswerBuffers(channel.alloc());
         }
         channel.config().setAllocator(buffers);
-        arrange(channel.pipeline(), below);
-        silence.add(channel);
+        configurePipeline(channel.pipeline(), channelInitializer);
+        idleTimeout.add(channel);
     }
 
     /** Resets the idle timeout of a connection whose request is in progress although no bytes are moving. */
@@ -102,14 +102,14 @@ public final class Connections {
         }
     }
 
-    private static void arrange(ChannelPipeline pipeline, Consumer<Channel> below) {
-        pipeline.addFirst(new LastWords());
-        below.accept(pipeline.channel());
+    private static void configurePipeline(ChannelPipeline pipeline, Consumer<Channel> channelInitializer) {
+        pipeline.addFirst(new FlushBeforeClose());
+        channelInitializer.accept(pipeline.channel());
         if (pipeline.get(ChunkedWriteHandler.class) != null) {
             // This handler only serves to send files, which the API never does.
             pipeline.remove(ChunkedWriteHandler.class);
         }
-        if (!gathers(pipeline.channel().eventLoop())) {
+        if (!batchesFlushes(pipeline.channel().eventLoop())) {
             // Responses that become ready in one loop turn, such as those to all writes of one fsync, are flushed
             // together at its end. A client with many connections then wakes once instead of once for each.
             pipeline.addFirst(new FlushConsolidationHandler(
@@ -121,7 +121,7 @@ public final class Connections {
      * A handler that flushes pending writes before a close. Vert.x flushes only when a read is complete, but closes the
      * connection in the middle of a read if part of a body is not valid HTTP.
      */
-    static final class LastWords extends ChannelOutboundHandlerAdapter {
+    static final class FlushBeforeClose extends ChannelOutboundHandlerAdapter {
         @Override
         @SuppressWarnings("FutureReturnValueIgnored") // the promise notifies the caller
         public void close(ChannelHandlerContext context, ChannelPromise promise) {
@@ -131,7 +131,7 @@ public final class Connections {
     }
 
     /** Whether a loop already defers flushed writes to the end of its turn, which only the io_uring loop does. */
-    static boolean gathers(EventLoop loop) {
+    static boolean batchesFlushes(EventLoop loop) {
         return loop instanceof IoEventLoop io && io.isIoType(IoUringIoHandler.class);
     }
 }

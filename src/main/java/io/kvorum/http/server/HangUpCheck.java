@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class HangUpCheck {
     private static final AttributeKey<HangUpCheck> KEY = AttributeKey.valueOf(HangUpCheck.class, "check");
-    private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     /**
      * The loop turns to wait: the rest of the current turn, and then enough for io_uring to submit a read and reap it.
      */
@@ -26,7 +26,7 @@ public final class HangUpCheck {
 
     private final Channel channel;
     /** The latest poll; null before the first write request. */
-    private Future<Void> polled;
+    private Future<Void> latestPoll;
 
     /** When the connection's previous write request was read. */
     private long lastNanos;
@@ -54,13 +54,13 @@ public final class HangUpCheck {
      * request.
      */
     public Future<Void> poll(long nowNanos, Scheduler scheduler) {
-        if (polled == null || nowNanos - lastNanos > SILENCE_NANOS) {
+        if (latestPoll == null || nowNanos - lastNanos > IDLE_NANOS) {
             Promise<Void> done = Promise.promise();
-            polled = done.future();
+            latestPoll = done.future();
             afterTurns(TURNS, () -> scheduler.soon(done::complete));
         }
         lastNanos = nowNanos;
-        return polled;
+        return latestPoll;
     }
 
     /**

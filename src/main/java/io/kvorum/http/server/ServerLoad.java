@@ -59,7 +59,7 @@ public final class ServerLoad {
         Gauge.builder("kvorum.followers", followers, FollowerLimit::followers)
                 .description("Open watches and long polls from all clients")
                 .register(meters);
-        Gauge.builder("kvorum.http.body.memory", admission.bodies(), BodyMemory::taken)
+        Gauge.builder("kvorum.http.body.memory", admission.bodies(), BodyMemory::reservedBytes)
                 .description("Memory used by request bodies and large responses")
                 .baseUnit("bytes")
                 .register(meters);

@@ -36,10 +36,10 @@ public final class UploadTimeout {
          * Releases the memory reserved for bytes that have not arrived, because the body may take minutes and other
          * requests can use it.
          */
-        void takesLong();
+        void releaseUnusedMemory();
 
         /** Fails the body unless it is complete, with the reason and the number of bytes received. */
-        void giveUp(FailureCode code, String why);
+        void abort(FailureCode code, String why);
     }
 
     private final long patienceMillis;
@@ -91,15 +91,15 @@ public final class UploadTimeout {
 
     private void look(Watched watched) {
         if (watched.looks == LOOKS_UNTIL_LONG) {
-            watched.upload.takesLong();
+            watched.upload.releaseUnusedMemory();
         }
         if (watched.isTooSlow()) {
-            watched.upload.giveUp(
+            watched.upload.abort(
                     FailureCode.REQUEST_TIMEOUT,
                     "The upload was aborted because it stalled for more than " + patienceMillis
                             + " ms or averaged less than " + MIN_BYTES_A_SECOND + " bytes per second");
         } else if (watched.looks > 1 && stopping.getAsBoolean()) {
-            watched.upload.giveUp(
+            watched.upload.abort(
                     FailureCode.NOT_READY, "The node began shutting down before the request body was complete");
         }
     }

@@ -44,7 +44,7 @@ final class EventStream implements UnsentEvents.Reader {
         this.exchange = exchange;
         this.watch = watch;
         this.unsent = unsent;
-        exchange.whenGone(this::close);
+        exchange.onDisconnect(this::close);
         watch.ended().onSuccess(ended -> scheduler.after(LAST_EVENTS_MILLIS, this::disconnect));
     }
 
@@ -77,7 +77,7 @@ final class EventStream implements UnsentEvents.Reader {
         events.addAll(encoded);
         if (pulled.last()) {
             last = true;
-            exchange.endsWith(ServedWatch.failureOrNull(pulled));
+            exchange.recordStreamFailure(ServedWatch.failureOrNull(pulled));
         }
     }
 

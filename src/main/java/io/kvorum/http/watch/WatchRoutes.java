@@ -75,14 +75,14 @@ public final class WatchRoutes {
     }
 
     private Future<Answer> watch(Exchange exchange, String key) {
-        RequestOptions options = KeyOptions.of(Operation.WATCH).inQuery(exchange, key);
+        RequestOptions options = KeyOptions.of(Operation.WATCH).parseQuery(exchange, key);
         Accept.of(exchange).require(ServerSentEvents.TYPE);
         // An EventSource reconnects to its original URL, so the header is newer than the position in the query.
         String lastId = exchange.header(LAST_EVENT_ID);
         if (lastId != null && !lastId.isEmpty()) {
             options = options.with(RequestFields.SINCE, lastId);
         }
-        ServedWatch watch = watches.open(exchange::reauthenticated, key, options);
+        ServedWatch watch = watches.open(exchange::withCurrentRights, key, options);
         exchange.beginFollowing();
         EventStream stream = new EventStream(exchange, watch, unsent, scheduler);
         return watch.started().map(started -> {

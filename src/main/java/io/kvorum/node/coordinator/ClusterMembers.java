@@ -258,7 +258,7 @@ final class ClusterMembers implements Members.Ports {
 
     @Override
     public Future<Void> raise(int level) {
-        return storage.raise(level);
+        return storage.raiseLevel(level);
     }
 
     @Override

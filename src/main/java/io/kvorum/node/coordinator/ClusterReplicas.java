@@ -62,13 +62,13 @@ public final class ClusterReplicas implements Replicas {
     }
 
     @Override
-    public Future<Record> fetch(String node, String key, Held held, long deadlineNanos) {
+    public Future<Record> fetch(String node, String key, DigestedRecord held, long deadlineNanos) {
         return node.equals(self) ? storage.fetch(key, deadlineNanos) : peers.fetch(node, key, held, deadlineNanos);
     }
 
     @Override
-    public Future<Look> look(String key, long maxBytes, boolean digested, long deadlineNanos) {
-        return storage.look(key, maxBytes, digested, deadlineNanos);
+    public Future<Lookup> lookup(String key, long maxBytes, boolean digested, long deadlineNanos) {
+        return storage.lookup(key, maxBytes, digested, deadlineNanos);
     }
 
     @Override

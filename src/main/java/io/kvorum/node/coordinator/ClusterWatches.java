@@ -100,11 +100,11 @@ final class ClusterWatches implements WatchPorts {
     }
 
     @Override
-    public Future<Replicas.Look> look(String key) {
+    public Future<Replicas.Lookup> look(String key) {
         return requireTime()
-                .compose(known ->
-                        host.storage().look(key, Record.SMALL_BYTES, true, ports.nanosIn(settings.peerTimeoutMillis())))
-                .otherwise(Replicas.Look.UNKNOWN);
+                .compose(known -> host.storage()
+                        .lookup(key, Record.SMALL_BYTES, true, ports.nanosIn(settings.peerTimeoutMillis())))
+                .otherwise(Replicas.Lookup.UNKNOWN);
     }
 
     @Override

@@ -181,7 +181,7 @@ public final class CoordinatorService {
                         get -> digests.sections(context.settings().self(), get.buckets()))
                 .on(CoordinatorMessages.GetBucketDigests.class, get -> storage.bucketDigests(get.request()))
                 .on(CoordinatorMessages.ListKeys.class, requests::list)
-                .on(CoordinatorMessages.ListHeld.class, requests::listHeld);
+                .on(CoordinatorMessages.ListHeld.class, requests::listLocal);
     }
 
     /** Registers the listeners for membership changes, in the order in which they must be called. */

@@ -44,7 +44,7 @@ public final class FrontMessages {
     public record Observe(String address, Wire.Reply reply) implements AboutNode<Void> {}
 
     /**
-     * See {@link Peers#learnt}. Follows the {@link Observe} message for a reply that carries new membership
+     * See {@link Peers#awaitTopology}. Follows the {@link Observe} message for a reply that carries new membership
      * information.
      */
     public record AwaitLearnt(String address, Wire.Reply reply) implements AboutNode<Void> {}

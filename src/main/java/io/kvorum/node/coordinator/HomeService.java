@@ -20,7 +20,7 @@ record HomeService(PaxosCoordinator paxos, Repair repair, Peers peers, OwnStorag
                 .on(FrontMessages.AddHint.class, this::addHint)
                 .on(FrontMessages.AwaitActor.class, await -> storage.renewed())
                 .on(FrontMessages.Observe.class, this::observe)
-                .on(FrontMessages.AwaitLearnt.class, await -> peers.learnt(await.address(), await.reply()));
+                .on(FrontMessages.AwaitLearnt.class, await -> peers.awaitTopology(await.address(), await.reply()));
     }
 
     private Future<Void> addHint(FrontMessages.AddHint hint) {

@@ -53,14 +53,15 @@ record Joins(
             boolean canMove = moves.defersJoins()
                     || (voting != null && !voting.state().equals(VotingStatus.WAITING) && moves.canAddNode());
             int n = membership.layout().spec().n();
-            boolean grows = applicant.makesGrow(current, n, config.quorum().isNGiven());
+            boolean grows = applicant.raisesReplicationFactor(
+                    current, n, config.quorum().isNGiven());
             return applicant.admittedTo(current, node, n, canMove, grows);
         };
         String id = node.id();
         Topology before = membership.topology();
         Topology admitted = admission.apply(before);
         boolean isImmediate = admitted.isMember(id) && !before.isMember(id);
-        if (!applicant.checksItself() && config.conflicts() == ConflictPolicy.SIBLINGS && !before.isNode(id)) {
+        if (!applicant.runsJoinChecks() && config.conflicts() == ConflictPolicy.SIBLINGS && !before.isNode(id)) {
             LOG.warn(
                     "{} asks to join with a version that does not adopt conflicts=siblings. Unless it has that setting, stop it"
                             + " now, or it will drop siblings on all replicas",
@@ -70,8 +71,8 @@ record Joins(
             requireOwnCheck(id, applicant);
             return admitInTurn(before, admission);
         }
-        return isImmediate && applicant.room() != null
-                ? moves.requireRoom(id, applicant.room(), admitted).compose(fits -> membership.change(admission))
+        return isImmediate && applicant.capacity() != null
+                ? moves.requireRoom(id, applicant.capacity(), admitted).compose(fits -> membership.change(admission))
                 : membership.change(admission);
     }
 
@@ -88,7 +89,7 @@ record Joins(
 
     /** Nobody upgrades a machine that was removed. */
     private static void requireOwnCheck(String id, Applicant applicant) {
-        if (!applicant.checksItself()) {
+        if (!applicant.runsJoinChecks()) {
             throw new KvorumException(
                     FailureCode.MEMBER_CONFLICT,
                     id

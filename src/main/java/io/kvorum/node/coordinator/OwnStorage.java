@@ -1,6 +1,5 @@
 package io.kvorum.node.coordinator;
 
-import java.util.Optional;
 import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.StorageMessages;
@@ -47,6 +46,7 @@ import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -74,10 +74,10 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
     private final ReadGate readGate;
     private final Clock clock;
     /** The home loop's instance, which is the only one that changes the actor. */
-    private final OwnStorage ofHome;
+    private final OwnStorage home;
 
     /** Waits for a pending change of actor. A front loop does so through the home loop. */
-    private final Supplier<Future<Void>> whenRenewed;
+    private final Supplier<Future<Void>> awaitRenewal;
 
     /** A change of actor that storage has not yet confirmed, or null. */
     private volatile Future<Void> renewal;
@@ -91,28 +91,28 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
         this.bus = bus;
         this.readGate = readGate;
         this.clock = clock;
-        this.ofHome = this;
-        this.whenRenewed = this::renewed;
+        this.home = this;
+        this.awaitRenewal = this::renewed;
     }
 
-    private OwnStorage(OwnStorage ofHome, NodeBus bus) {
+    private OwnStorage(OwnStorage home, NodeBus bus) {
         this.bus = bus;
-        this.readGate = ofHome.readGate;
-        this.clock = ofHome.clock;
-        this.ofHome = ofHome;
-        this.whenRenewed = () -> ask(new FrontMessages.AwaitActor());
+        this.readGate = home.readGate;
+        this.clock = home.clock;
+        this.home = home;
+        this.awaitRenewal = () -> ask(new FrontMessages.AwaitActor());
     }
 
     /** Returns an instance for a front loop, whose writes wait for this instance's changes of actor. */
-    public OwnStorage onFrontLoop(NodeBus busOfFront) {
-        return new OwnStorage(this, busOfFront);
+    public OwnStorage onFrontLoop(NodeBus frontBus) {
+        return new OwnStorage(this, frontBus);
     }
 
     private <A> Future<A> ask(BusMessage<A> message) {
         return bus.ask(message, TIMEOUT_MILLIS);
     }
 
-    private long remaining(long deadlineNanos) {
+    private long remainingMillis(long deadlineNanos) {
         return Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - clock.nanoTime()));
     }
 
@@ -128,27 +128,27 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
     }
 
     private Future<Minted> mintUnderCurrentActor(WriteRequest request) {
-        return ofHome.renewal == null ? minted(request) : whenRenewed.get().compose(done -> minted(request));
+        return home.renewal == null ? append(request) : awaitRenewal.get().compose(done -> append(request));
     }
 
-    private Future<Minted> minted(WriteRequest request) {
-        return bus.ask(unlessAbandoned(request), remaining(request.deadlineNanos()))
+    private Future<Minted> append(WriteRequest request) {
+        return bus.ask(toGuardedMessage(request), remainingMillis(request.deadlineNanos()))
                 .map(appended -> new Minted(
                         appended.record(),
                         appended.record().versioned().maxTimestamp(),
                         bus.ask(
                                         new StorageMessages.AwaitDurable(request.key(), appended.sequence()),
                                         RECORDS_TIMEOUT_MILLIS)
-                                .recover(OwnStorage::ofAppended)));
+                                .recover(OwnStorage::failAfterAppend)));
     }
 
-    private static BusMessage<Appended> unlessAbandoned(WriteRequest request) {
+    private static BusMessage<Appended> toGuardedMessage(WriteRequest request) {
         return request.abandonment() == Abandonment.NEVER
-                ? toMint(request)
-                : new StorageMessages.UnlessAbandoned(toMint(request), request.abandonment());
+                ? toStorageMessage(request)
+                : new StorageMessages.UnlessAbandoned(toStorageMessage(request), request.abandonment());
     }
 
-    private static BusMessage.AboutKey<Appended> toMint(WriteRequest request) {
+    private static BusMessage.AboutKey<Appended> toStorageMessage(WriteRequest request) {
         return switch (request.kind()) {
             case PUT, DELETE ->
                 new StorageMessages.Write(
@@ -157,7 +157,7 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
                         request.context(),
                         request.attributes(),
                         request.expiry(),
-                        request.timestamps());
+                        request.timestampWindow());
             case REWRITE ->
                 new StorageMessages.ChangeExpiry(
                         request.key(),
@@ -176,7 +176,7 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
      * Turns NOT_READY into an unknown outcome. Storage that is stopping still commits what was appended, but no longer
      * reports it.
      */
-    private static Future<Void> ofAppended(Throwable failure) {
+    private static Future<Void> failAfterAppend(Throwable failure) {
         return Future.failedFuture(
                 failure instanceof KvorumException known && known.code() == FailureCode.NOT_READY
                         ? new KvorumException(
@@ -189,7 +189,7 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
      * read.
      */
     Future<Dot> mintDot(String key, long deadlineNanos) {
-        Supplier<Future<Dot>> mint = () -> bus.ask(new StorageMessages.MintDot(key), remaining(deadlineNanos));
+        Supplier<Future<Dot>> mint = () -> bus.ask(new StorageMessages.MintDot(key), remainingMillis(deadlineNanos));
         return renewal == null ? mint.get() : renewed().compose(done -> mint.get());
     }
 
@@ -204,14 +204,14 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
 
     /** Switches storage to a new actor. No write is minted until the switch has taken effect. */
     Future<Void> renewActor() {
-        Future<Void> asked = ask(new StorageMessages.RenewActor());
-        renewal = asked;
-        asked.onSuccess(done -> {
-            if (renewal == asked) {
+        Future<Void> pending = ask(new StorageMessages.RenewActor());
+        renewal = pending;
+        pending.onSuccess(done -> {
+            if (renewal == pending) {
                 renewal = null;
             }
         });
-        return asked;
+        return pending;
     }
 
     /** Completes when the latest change of actor has taken effect. Retries a change that failed. */
@@ -245,18 +245,18 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
 
     @Override
     public Future<Record> held(String key, long deadlineNanos) {
-        return bus.ask(StorageMessages.Fetch.of(key), remaining(deadlineNanos))
+        return bus.ask(StorageMessages.Fetch.of(key), remainingMillis(deadlineNanos))
                 .map(fetched -> fetched.found().get(0).record());
     }
 
-    /** See {@link Replicas#look}. */
-    Future<Replicas.Look> look(String key, long maxBytes, boolean digested, long deadlineNanos) {
+    /** See {@link Replicas#lookup}. */
+    Future<Replicas.Lookup> lookup(String key, long maxBytes, boolean withDigest, long deadlineNanos) {
         if (readGate.refusal(key).isPresent()) {
-            return Future.succeededFuture(Replicas.Look.UNKNOWN);
+            return Future.succeededFuture(Replicas.Lookup.UNKNOWN);
         }
-        return bus.ask(new StorageMessages.Look(key, maxBytes, digested), remaining(deadlineNanos))
-                .map(looked ->
-                        new Replicas.Look(looked.heldBack() == 0, looked.record(), looked.digest(), looked.heldBack()));
+        return bus.ask(new StorageMessages.Look(key, maxBytes, withDigest), remainingMillis(deadlineNanos))
+                .map(result -> new Replicas.Lookup(
+                        result.omittedBytes() == 0, result.record(), result.digest(), result.omittedBytes()));
     }
 
     /** See {@link StorageMessages.GetRangeDigests}. */
@@ -298,7 +298,7 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
         } catch (KvorumException refusal) {
             return Future.failedFuture(refusal);
         }
-        return bus.ask(new StorageMessages.ListKeys(request), remaining(deadlineNanos))
+        return bus.ask(new StorageMessages.ListKeys(request), remainingMillis(deadlineNanos))
                 .compose(page -> recordsOf(page, request, deadlineNanos)
                         .map(records -> new KeysResponse(page, held.among(), held.ranges(), records)));
     }
@@ -308,7 +308,7 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
      * fetches any missing records one by one.
      */
     private Future<Map<String, Record>> recordsOf(ListedPage page, KeysRequest request, long deadlineNanos) {
-        List<String> wanted = request.withRecords() ? wanted(page, request) : List.of();
+        List<String> wanted = request.withRecords() ? keysToFetch(page, request) : List.of();
         if (wanted.isEmpty()) {
             return Future.succeededFuture(Map.of());
         }
@@ -318,25 +318,25 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
         boolean areAdjacent = wanted.size() >= MIN_SCANNED_KEYS
                 && wanted.size() * SCANNED_KEYS_PER_LOOKUP >= page.keys().size();
         Future<List<Record>> records = areAdjacent
-                ? bus.ask(new StorageMessages.FetchAdjacent(wanted, maxBytes), remaining(deadlineNanos))
-                : bus.ask(StorageMessages.Fetch.of(wanted, maxBytes), remaining(deadlineNanos))
+                ? bus.ask(new StorageMessages.FetchAdjacent(wanted, maxBytes), remainingMillis(deadlineNanos))
+                : bus.ask(StorageMessages.Fetch.of(wanted, maxBytes), remainingMillis(deadlineNanos))
                         .map(StorageMessages.Fetched::records);
         return records.map(found -> found.stream().collect(Collectors.toMap(Record::key, record -> record)))
                 .otherwise(Map.of());
     }
 
-    private List<String> wanted(ListedPage page, KeysRequest request) {
+    private List<String> keysToFetch(ListedPage page, KeysRequest request) {
         KnownVersions known = request.known();
         List<String> wanted = new ArrayList<>();
-        long room = request.maxBytes();
+        long remainingBytes = request.maxBytes();
         for (ListedKey key : page.keys()) {
             if (known != null && known.contains(key.version())) {
                 continue;
             }
             for (ListedValue value : key.values()) {
-                room -= value.bytes();
+                remainingBytes -= value.bytes();
             }
-            if (room < 0 || (known != null && known.endsBefore(key.key()))) {
+            if (remainingBytes < 0 || (known != null && known.endsBefore(key.key()))) {
                 break;
             }
             if (readGate.refusal(key.key()).isEmpty()) {
@@ -353,7 +353,7 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
             String ranges = held.ranges() == null ? null : held.ranges().toString();
             return bus.ask(
                             new StorageMessages.AskJournal(request, held.generation(), maxBytes),
-                            remaining(deadlineNanos))
+                            remainingMillis(deadlineNanos))
                     // The reply must give the journal and the held ranges as of the same moment, so retry if the ranges
                     // changed.
                     .compose(reply -> readGate.held().equals(held)
@@ -367,7 +367,7 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
         return ask(new StorageMessages.SaveFile(file.name(), file.encoder().apply(value)));
     }
 
-    Future<Void> raise(int level) {
+    Future<Void> raiseLevel(int level) {
         return ask(new StorageMessages.RaiseLevel(level));
     }
 
@@ -393,10 +393,12 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
     private Future<RecordWalk.Page> page(BusMessage<StorageMessages.Slice> next) {
         return ask(next).compose(slice -> {
             try {
-                List<Replicas.Held> records = new ArrayList<>(slice.lines().size());
+                List<Replicas.DigestedRecord> records =
+                        new ArrayList<>(slice.lines().size());
                 for (int i = 0; i < slice.lines().size(); i++) {
                     Record record = RecordCodec.decode(slice.lines().get(i));
-                    records.add(new Replicas.Held(record, slice.digests().get(i)));
+                    records.add(
+                            new Replicas.DigestedRecord(record, slice.digests().get(i)));
                 }
                 return Future.succeededFuture(new RecordWalk.Page(records, slice.cursor()));
             } catch (MalformedRecordException e) {
@@ -427,7 +429,7 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
     }
 
     @Override
-    public Future<Boolean> remove(Replicas.Held held, BooleanSupplier isAllowed) {
+    public Future<Boolean> remove(Replicas.DigestedRecord held, BooleanSupplier isAllowed) {
         return ask(new StorageMessages.Remove(held.record().key(), held.digest(), isAllowed));
     }
 
@@ -442,7 +444,7 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
     }
 
     @Override
-    public Future<Boolean> purgeExpired(Replicas.Held held) {
+    public Future<Boolean> purgeExpired(Replicas.DigestedRecord held) {
         return ask(new StorageMessages.PurgeExpired(held.record().key(), held.digest()));
     }
 

@@ -60,14 +60,14 @@ final class RequestService {
     }
 
     <A> Future<A> handle(BusMessage<A> message) {
-        return handlers.answer(message);
+        return handlers.dispatch(message);
     }
 
     /**
      * Runs the work once the cluster has reached the level and the clocks have been compared. If the level is already
      * reached, it skips that wait.
      */
-    private <T> Future<T> onceKnown(Level level, long deadlineNanos, Supplier<Future<T>> work) {
+    private <T> Future<T> whenReady(Level level, long deadlineNanos, Supplier<Future<T>> work) {
         return levels.isReached(level)
                 ? clocks.onceCompared(work)
                 : levels.reached(level, ports, deadlineNanos).compose(reached -> clocks.onceCompared(work));
@@ -76,10 +76,10 @@ final class RequestService {
     private Future<ReadAnswer> read(CoordinatorMessages.Read read) {
         startup.requireOpen();
         ReadRequest request = read.request();
-        Level needed = request.isLinearizable()
+        Level requiredLevel = request.isLinearizable()
                 ? Level.CONDITIONAL_WRITES
-                : request.options().level();
-        return onceKnown(needed, request.deadlineNanos(), () -> read(request));
+                : request.options().requiredLevel();
+        return whenReady(requiredLevel, request.deadlineNanos(), () -> read(request));
     }
 
     private Future<ReadAnswer> read(ReadRequest request) {
@@ -91,11 +91,11 @@ final class RequestService {
         return coordinator
                 .read(request)
                 .compose(answer -> dependsOnTime(answer) && clocks.isComparisonDue()
-                        ? clocks.onceCompared(() -> coordinator.read(request)).map(this::checked)
-                        : Future.succeededFuture(checked(answer)));
+                        ? clocks.onceCompared(() -> coordinator.read(request)).map(this::checkClockFor)
+                        : Future.succeededFuture(checkClockFor(answer)));
     }
 
-    private ReadAnswer checked(ReadAnswer answer) {
+    private ReadAnswer checkClockFor(ReadAnswer answer) {
         if (dependsOnTime(answer)) {
             clocks.requireTime();
         }
@@ -134,18 +134,18 @@ final class RequestService {
         startup.requireOpen();
         WriteRequest request = write.request();
         // The forwarding node has already checked the level, and may have learned of an upgrade before this node.
-        Level needed = request.forwarded() ? Level.RELEASED : request.level();
-        return onceKnown(
-                needed,
+        Level requiredLevel = request.forwarded() ? Level.RELEASED : request.requiredLevel();
+        return whenReady(
+                requiredLevel,
                 request.deadlineNanos(),
                 () -> startup.isOver()
                         ? write(request)
-                        : startup.acquainted().compose(known -> clocks.onceCompared(() -> write(request))));
+                        : startup.awaitFirstContact().compose(contacted -> clocks.onceCompared(() -> write(request))));
     }
 
     private Future<WriteAnswer> write(WriteRequest request) {
-        boolean ends = request.expiry() != null && !request.expiry().equals(Expiry.NEVER);
-        if (ends || request.dependsOnValue() || request.isConditional()) {
+        boolean expires = request.expiry() != null && !request.expiry().equals(Expiry.NEVER);
+        if (expires || request.dependsOnValue() || request.isConditional()) {
             clocks.requireTime();
         }
         clocks.requireNotAhead();
@@ -155,16 +155,17 @@ final class RequestService {
     Future<ListAnswer> list(CoordinatorMessages.ListKeys list) {
         startup.requireOpen();
         ListRequest request = list.request();
-        Level needed = request.directory() == null ? Level.LISTS_AND_EXPIRY : RequestFields.DELIMITER.since();
+        Level requiredLevel = request.directory() == null ? Level.LISTS_AND_EXPIRY : RequestFields.DELIMITER.since();
         // A backup that gets such pages may be written in a form that older commands cannot read.
-        return onceKnown(request.known() == null ? needed : Level.INDEPENDENT_RANGES, request.deadlineNanos(), () -> {
-            clocks.requireTime();
-            return coordinator.list(request);
-        });
+        return whenReady(
+                request.known() == null ? requiredLevel : Level.INDEPENDENT_RANGES, request.deadlineNanos(), () -> {
+                    clocks.requireTime();
+                    return coordinator.list(request);
+                });
     }
 
     /** Lists this node's own keys for the coordinator of a list. */
-    Future<KeysResponse> listHeld(CoordinatorMessages.ListHeld list) {
+    Future<KeysResponse> listLocal(CoordinatorMessages.ListHeld list) {
         return clocks.onceCompared(() -> {
             clocks.requireTime();
             return storage.keys(list.request(), list.deadlineNanos());

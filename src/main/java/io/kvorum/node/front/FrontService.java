@@ -90,7 +90,7 @@ public final class FrontService {
 
     /** Handles the same messages as {@link CoordinatorService#request}. */
     public Future<?> request(BusMessage<?> message) {
-        if (!PeerStartupWait.isNeedless(message, service, view)) {
+        if (!PeerStartupWait.canSkip(message, service, view)) {
             return home.ask(message);
         }
         if (message instanceof CoordinatorMessages.Read read) {
@@ -105,11 +105,13 @@ public final class FrontService {
             return home.ask(read);
         }
         service.members().startup().requireOpen();
-        if (!needsNoWait(request.options().level())) {
+        if (!isReadyFor(request.options().requiredLevel())) {
             return home.ask(read);
         }
         // The clock may lose its majority during the read, and the home loop then decides whether to serve it.
-        return coordinator.read(request).compose(answer -> hasTime() ? Future.succeededFuture(answer) : home.ask(read));
+        return coordinator
+                .read(request)
+                .compose(answer -> isClockTrusted() ? Future.succeededFuture(answer) : home.ask(read));
     }
 
     private Future<WriteAnswer> write(CoordinatorMessages.Write write) {
@@ -118,20 +120,20 @@ public final class FrontService {
             return home.ask(write);
         }
         service.members().startup().requireOpen();
-        boolean runsHere = needsNoWait(request.level())
+        boolean runsHere = isReadyFor(request.requiredLevel())
                 && service.members().startup().isOver();
         return runsHere ? coordinator.write(request) : home.ask(write);
     }
 
-    private boolean needsNoWait(Level level) {
-        return service.members().levels().isReached(level) && hasTime();
+    private boolean isReadyFor(Level level) {
+        return service.members().levels().isReached(level) && isClockTrusted();
     }
 
     /**
      * Whether a majority agrees with this node's time. If so, no clock comparison is due, and no request is refused
      * because of the clock.
      */
-    private boolean hasTime() {
+    private boolean isClockTrusted() {
         return ports.clock().state().hasMajority();
     }
 

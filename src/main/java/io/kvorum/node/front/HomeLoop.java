@@ -18,9 +18,9 @@ public final class HomeLoop implements FrontLinks.Home {
     /** The longest time that any client waits. */
     private final long timeoutMillis;
 
-    public HomeLoop(NodeBus ofFront, KvorumConfig config) {
-        this.bus = ofFront.toHomeLoop();
-        this.timeoutMillis = RequestRules.waitMillis(config.quorum().maxTimeoutMs());
+    public HomeLoop(NodeBus frontBus, KvorumConfig config) {
+        this.bus = frontBus.toHomeLoop();
+        this.timeoutMillis = RequestRules.busTimeoutMillis(config.quorum().maxTimeoutMs());
     }
 
     /** Sends one of the {@link FrontMessages}, or hands over a client's request. */
@@ -46,7 +46,7 @@ public final class HomeLoop implements FrontLinks.Home {
     }
 
     @Override
-    public Future<Void> learnt(String address, Wire.Reply reply) {
+    public Future<Void> awaitTopology(String address, Wire.Reply reply) {
         return askAfterSending(new FrontMessages.AwaitLearnt(address, reply));
     }
 }

@@ -38,7 +38,7 @@ final class Newcomer {
     }
 
     Future<?> handle(BusMessage<?> message) {
-        return handlers.knows(message) ? handlers.answer(message) : refused(FailureCode.NOT_READY);
+        return handlers.handles(message) ? handlers.dispatch(message) : refused(FailureCode.NOT_READY);
     }
 
     private static <A> Future<A> refused(FailureCode code) {

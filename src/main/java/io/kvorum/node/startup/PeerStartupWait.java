@@ -37,12 +37,12 @@ public final class PeerStartupWait {
     private final Supplier<CoordinatorService> service;
     private final NodeView view;
     private final CoordinatorService.Ports ports;
-    private final long longestNanos;
+    private final long maxWaitNanos;
 
     /** The quorum that a request needs, and its deadline. */
-    private record Demand(Function<Layout, Quorum> quorum, long deadlineNanos) {
+    private record Requirement(Function<Layout, Quorum> quorum, long deadlineNanos) {
         /** Returns null unless the message is a read, a write or a list request. */
-        static Demand of(BusMessage<?> message) {
+        static Requirement of(BusMessage<?> message) {
             if (message instanceof CoordinatorMessages.Write write) {
                 WriteRequest request = write.request();
                 return ofKey(
@@ -60,21 +60,21 @@ public final class PeerStartupWait {
             if (message instanceof CoordinatorMessages.ListKeys list) {
                 ToIntFunction<QuorumSpec> r =
                         Layout.required(list.request().options().get(RequestFields.R), QuorumSpec::r);
-                return new Demand(layout -> ofAllKeys(layout, r), list.request().deadlineNanos());
+                return new Requirement(
+                        layout -> ofAllKeys(layout, r), list.request().deadlineNanos());
             }
             return null;
         }
 
-        private static Demand ofKey(String key, ToIntFunction<QuorumSpec> required, long deadlineNanos) {
-            return new Demand(layout -> layout.quorum(key, required), deadlineNanos);
+        private static Requirement ofKey(String key, ToIntFunction<QuorumSpec> required, long deadlineNanos) {
+            return new Requirement(layout -> layout.quorum(key, required), deadlineNanos);
         }
 
         private static Quorum ofAllKeys(Layout layout, ToIntFunction<QuorumSpec> required) {
-            int ofEachKey = required.applyAsInt(layout.spec());
+            int perKey = required.applyAsInt(layout.spec());
             return new Quorum(
                     layout.nodes(),
-                    ofEachKey
-                            + Math.max(0, layout.nodes().size() - layout.spec().n()));
+                    perKey + Math.max(0, layout.nodes().size() - layout.spec().n()));
         }
     }
 
@@ -93,17 +93,17 @@ public final class PeerStartupWait {
         this.service = service;
         this.view = view;
         this.ports = ports;
-        this.longestNanos = TimeUnit.MILLISECONDS.toNanos(timers.peerStartupWaitMillis());
+        this.maxWaitNanos = TimeUnit.MILLISECONDS.toNanos(timers.peerStartupWaitMillis());
     }
 
     /** Whether the message can proceed without checking for newly started peers. Callable from any thread. */
-    public static boolean isNeedless(BusMessage<?> message, CoordinatorService service, NodeView view) {
+    public static boolean canSkip(BusMessage<?> message, CoordinatorService service, NodeView view) {
         if (isStarting(service)) {
             return false;
         }
         Peers peers = service.peers();
-        Demand demand = peers.allAnswer() ? null : Demand.of(message);
-        return demand == null || demand.quorum().apply(view.layout()).isMetBy(peers::answers);
+        Requirement requirement = peers.allAnswer() ? null : Requirement.of(message);
+        return requirement == null || requirement.quorum().apply(view.layout()).isReachedBy(peers::answers);
     }
 
     private static boolean isStarting(CoordinatorService serviceOrNull) {
@@ -113,34 +113,34 @@ public final class PeerStartupWait {
     /**
      * Wraps a handler with the wait. While the node has no cluster, {@link Discovery} responds instead of the handler.
      */
-    public Function<BusMessage<?>, Future<?>> before(BiFunction<CoordinatorService, BusMessage<?>, Future<?>> handler) {
-        Function<BusMessage<?>, Future<?>> answer =
+    public Function<BusMessage<?>, Future<?>> wrap(BiFunction<CoordinatorService, BusMessage<?>, Future<?>> handler) {
+        Function<BusMessage<?>, Future<?>> dispatch =
                 message -> service.get() == null ? discovery.handle(message) : handler.apply(service.get(), message);
         return message -> {
-            Demand demand = isNeedless(message, service.get(), view) ? null : Demand.of(message);
-            if (demand == null) {
-                return answer.apply(message);
+            Requirement requirement = canSkip(message, service.get(), view) ? null : Requirement.of(message);
+            if (requirement == null) {
+                return dispatch.apply(message);
             }
-            Promise<Void> over = Promise.promise();
-            await(demand, ports.clock().nanoTime(), over);
-            return over.future().compose(waited -> answer.apply(message));
+            Promise<Void> done = Promise.promise();
+            await(requirement, ports.clock().nanoTime(), done);
+            return done.future().compose(waited -> dispatch.apply(message));
         };
     }
 
-    private void await(Demand demand, long sinceNanos, Promise<Void> over) {
-        long limitNanos = Math.min(longestNanos, (demand.deadlineNanos() - sinceNanos) / 2);
+    private void await(Requirement requirement, long sinceNanos, Promise<Void> done) {
+        long limitNanos = Math.min(maxWaitNanos, (requirement.deadlineNanos() - sinceNanos) / 2);
         long nextNanos = ports.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(Peers.RECHECK_MILLIS);
-        if (nextNanos - sinceNanos <= limitNanos && mayHelp(demand, sinceNanos)) {
-            ports.scheduler().after(Peers.RECHECK_MILLIS, () -> await(demand, sinceNanos, over));
+        if (nextNanos - sinceNanos <= limitNanos && recheckPeers(requirement, sinceNanos)) {
+            ports.scheduler().after(Peers.RECHECK_MILLIS, () -> await(requirement, sinceNanos, done));
         } else {
-            over.complete();
+            done.complete();
         }
     }
 
-    private boolean mayHelp(Demand demand, long sinceNanos) {
-        CoordinatorService begun = service.get();
-        return isStarting(begun)
+    private boolean recheckPeers(Requirement requirement, long sinceNanos) {
+        CoordinatorService current = service.get();
+        return isStarting(current)
                 ? discovery.mayFindCluster(sinceNanos)
-                : begun.peers().recheck(demand.quorum().apply(view.layout()), sinceNanos);
+                : current.peers().recheck(requirement.quorum().apply(view.layout()), sinceNanos);
     }
 }

@@ -43,7 +43,7 @@ public record StoredState(
         Levels levels,
         boolean isEmpty,
         boolean lostRecords,
-        Applicant.Room room) {
+        Applicant.StorageCapacity room) {
     private static final Logger LOG = LoggerFactory.getLogger(StoredState.class);
 
     /**
@@ -75,11 +75,11 @@ public record StoredState(
                 recovered.isEmpty() ? room(directory, config, recovered) : null);
     }
 
-    private static Applicant.Room room(StateDirectory directory, KvorumConfig config, StorageService recovered)
-            throws IOException {
+    private static Applicant.StorageCapacity room(
+            StateDirectory directory, KvorumConfig config, StorageService recovered) throws IOException {
         return config.storage().engine() == EngineType.DISK
-                ? new Applicant.Room(true, directory.usableBytes())
-                : new Applicant.Room(false, recovered.recordMemoryLimit());
+                ? new Applicant.StorageCapacity(true, directory.usableBytes())
+                : new Applicant.StorageCapacity(false, recovered.recordMemoryLimit());
     }
 
     /**

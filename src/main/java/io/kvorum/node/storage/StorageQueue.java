@@ -44,25 +44,25 @@ public final class StorageQueue {
     /** The number of transfer pages among those requests. */
     private final AtomicInteger pages = new AtomicInteger();
     /** The requests that have not been handed to the store's thread yet. Used on the event loop. */
-    private List<Waiting> arrivals = new ArrayList<>();
+    private List<QueuedRequest> arrivals = new ArrayList<>();
     /** The latest waiting request for each key. Used on the store's thread. */
-    private final Map<String, Waiting> lastOfKey = new HashMap<>();
+    private final Map<String, QueuedRequest> lastByKey = new HashMap<>();
 
-    private static final class Waiting {
+    private static final class QueuedRequest {
         private final BusMessage<?> message;
         private final StorageDemand demand;
         private final long arrivedNanos;
-        private final Promise<Object> answer = Promise.promise();
+        private final Promise<Object> response = Promise.promise();
         /** The next request in line for each of its keys. */
-        private final List<Waiting> successors = new ArrayList<>();
+        private final List<QueuedRequest> successors = new ArrayList<>();
 
         /**
          * What the request still waits for: one for its own prefetch, plus one for each key on which it has a
          * predecessor.
          */
-        private int obstacles = 1;
+        private int blockers = 1;
 
-        Waiting(BusMessage<?> message, StorageDemand demand, long arrivedNanos) {
+        QueuedRequest(BusMessage<?> message, StorageDemand demand, long arrivedNanos) {
             this.message = message;
             this.demand = demand;
             this.arrivedNanos = arrivedNanos;
@@ -102,65 +102,65 @@ public final class StorageQueue {
     /** Accepts a request on the verticle's event loop. The future may complete on the store's thread. */
     public Future<?> handle(BusMessage<?> message) {
         StorageDemand demand = StorageDemand.of(message);
-        long held = bytes.get();
+        long usedBytes = bytes.get();
         // Pages from many sources must leave room for clients.
-        long limit = isPage(message) && pages.get() > 0 ? maxBytes / 2 : maxBytes;
-        if (demand.bytes() > 0 && held > 0 && held + demand.bytes() > limit) {
-            return Future.failedFuture(overloaded("The request was rejected because the storage queue is full (" + held
-                    + " of " + limit + " bytes in use)"));
+        long limit = isTransferPage(message) && pages.get() > 0 ? maxBytes / 2 : maxBytes;
+        if (demand.bytes() > 0 && usedBytes > 0 && usedBytes + demand.bytes() > limit) {
+            return Future.failedFuture(overloaded("The request was rejected because the storage queue is full ("
+                    + usedBytes + " of " + limit + " bytes in use)"));
         }
         bytes.addAndGet(demand.bytes());
-        if (isPage(message)) {
+        if (isTransferPage(message)) {
             pages.incrementAndGet();
         }
-        Waiting waiting = new Waiting(message, demand, clock.nanoTime());
-        arrivals.add(waiting);
+        QueuedRequest request = new QueuedRequest(message, demand, clock.nanoTime());
+        arrivals.add(request);
         if (arrivals.size() == 1) {
             loop.soon(this::handOver);
         }
-        return waiting.answer.future();
+        return request.response.future();
     }
 
     private void handOver() {
-        List<Waiting> together = arrivals;
+        List<QueuedRequest> batch = arrivals;
         arrivals = new ArrayList<>();
-        storeThread.execute(() -> enqueue(together));
+        storeThread.execute(() -> enqueue(batch));
     }
 
-    private static boolean isPage(BusMessage<?> message) {
+    private static boolean isTransferPage(BusMessage<?> message) {
         return message instanceof StorageMessages.Receive;
     }
 
-    private void enqueue(List<Waiting> together) {
-        List<Waiting> ascending = new ArrayList<>();
-        for (Waiting waiting : together) {
-            placeBehindPredecessors(waiting);
-            if (waiting.demand.keys().size() != 1) {
-                prefetch(waiting);
+    private void enqueue(List<QueuedRequest> batch) {
+        List<QueuedRequest> ascending = new ArrayList<>();
+        for (QueuedRequest request : batch) {
+            placeBehindPredecessors(request);
+            if (request.demand.keys().size() != 1) {
+                prefetch(request);
                 continue;
             }
             if (!ascending.isEmpty()
-                    && Utf8.compare(ascending.get(ascending.size() - 1).key(), waiting.key()) >= 0) {
+                    && Utf8.compare(ascending.get(ascending.size() - 1).key(), request.key()) >= 0) {
                 prefetchAscending(ascending);
                 ascending.clear();
             }
-            ascending.add(waiting);
+            ascending.add(request);
         }
         prefetchAscending(ascending);
     }
 
-    private void prefetchAscending(List<Waiting> ascending) {
+    private void prefetchAscending(List<QueuedRequest> ascending) {
         if (ascending.size() < Prefetcher.MIN_SCANNED_KEYS) {
             ascending.forEach(this::prefetch);
             return;
         }
-        List<Waiting> run = List.copyOf(ascending);
-        List<String> keys = run.stream().map(Waiting::key).toList();
+        List<QueuedRequest> run = List.copyOf(ascending);
+        List<String> keys = run.stream().map(QueuedRequest::key).toList();
         afterPrefetch(then -> prefetcher.scan(keys, then), () -> run.forEach(this::prefetch));
     }
 
-    private void prefetch(Waiting waiting) {
-        afterPrefetch(then -> prefetcher.keys(waiting.demand.keys(), then), () -> removeObstacle(waiting));
+    private void prefetch(QueuedRequest request) {
+        afterPrefetch(then -> prefetcher.keys(request.demand.keys(), then), () -> unblock(request));
     }
 
     /** Continues even if the prefetch throws, which would otherwise strand all requests that arrived with it. */
@@ -176,12 +176,12 @@ public final class StorageQueue {
         }
     }
 
-    private void placeBehindPredecessors(Waiting waiting) {
-        for (String key : waiting.demand.keys()) {
-            Waiting predecessor = lastOfKey.put(key, waiting);
+    private void placeBehindPredecessors(QueuedRequest request) {
+        for (String key : request.demand.keys()) {
+            QueuedRequest predecessor = lastByKey.put(key, request);
             if (predecessor != null) {
-                predecessor.successors.add(waiting);
-                waiting.obstacles++;
+                predecessor.successors.add(request);
+                request.blockers++;
             }
         }
     }
@@ -190,34 +190,34 @@ public final class StorageQueue {
      * Runs the requests that become unblocked. It loops instead of recursing, because thousands of requests for a hot
      * key may wait behind one read.
      */
-    private void removeObstacle(Waiting first) {
-        Queue<Waiting> relieved = new ArrayDeque<>(1);
-        for (Waiting next = first; next != null; next = relieved.poll()) {
-            if (--next.obstacles == 0) {
+    private void unblock(QueuedRequest first) {
+        Queue<QueuedRequest> toUnblock = new ArrayDeque<>(1);
+        for (QueuedRequest next = first; next != null; next = toUnblock.poll()) {
+            if (--next.blockers == 0) {
                 run(next);
-                relieved.addAll(next.successors);
+                toUnblock.addAll(next.successors);
             }
         }
     }
 
-    private void run(Waiting waiting) {
-        waiting.demand.keys().forEach(key -> lastOfKey.remove(key, waiting));
-        answer(waiting).onComplete((answer, failure) -> {
-            bytes.addAndGet(-waiting.demand.bytes());
-            if (isPage(waiting.message)) {
+    private void run(QueuedRequest request) {
+        request.demand.keys().forEach(key -> lastByKey.remove(key, request));
+        execute(request).onComplete((response, failure) -> {
+            bytes.addAndGet(-request.demand.bytes());
+            if (isTransferPage(request.message)) {
                 pages.decrementAndGet();
             }
-            waiting.answer.complete(answer, failure);
+            request.response.complete(response, failure);
         });
     }
 
-    private Future<?> answer(Waiting waiting) {
-        long waitedMillis = TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - waiting.arrivedNanos);
-        if (waiting.demand.bytes() > 0 && waitedMillis > maxWaitMillis) {
+    private Future<?> execute(QueuedRequest request) {
+        long waitedMillis = TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - request.arrivedNanos);
+        if (request.demand.bytes() > 0 && waitedMillis > maxWaitMillis) {
             return Future.failedFuture(overloaded("The request was rejected after waiting " + waitedMillis + " ms"));
         }
         try {
-            return service.apply(waiting.message);
+            return service.apply(request.message);
         } catch (RuntimeException | OutOfMemoryError e) {
             // If this escaped, later requests for the same keys would wait forever.
             return Future.failedFuture(e);

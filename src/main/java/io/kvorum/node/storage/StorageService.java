@@ -48,8 +48,8 @@ import java.util.function.Supplier;
  * that metric scrapes call.
  */
 public final class StorageService {
-    private static final int EXPIRED_AT_ONCE = 1_024;
-    private static final int EXPIRED_BYTES_AT_ONCE = 1 << 20;
+    private static final int MAX_EXPIRED_RECORDS = 1_024;
+    private static final int MAX_EXPIRED_BYTES = 1 << 20;
 
     private final StorageEngine engine;
     private final Store store;
@@ -60,7 +60,7 @@ public final class StorageService {
     private final StoreWalks walks;
     private final StoreWalks reservedWalks;
     private final DigestScans digestScans;
-    private final TombstoneGuard old;
+    private final TombstoneGuard tombstoneGuard;
     private final BulkRemoval bulkRemoval;
     private final ReservedRecords reservedRecords;
     private final StoredVotes votes;
@@ -81,9 +81,9 @@ public final class StorageService {
         this.walks = new StoreWalks(store::walk, false, store.isInKeyOrder(), limits.pageRecords(), clock);
         this.reservedWalks = new StoreWalks(store::walk, true, false, limits.pageRecords(), clock);
         this.digestScans = new DigestScans(store::walk, limits.digestSlices(), clock, ports.scheduler());
-        this.old = new TombstoneGuard(engine, retention, clock);
-        this.bulkRemoval = new BulkRemoval(engine, old, limits.pageRecords());
-        this.reservedRecords = new ReservedRecords(engine, old, retention, clock);
+        this.tombstoneGuard = new TombstoneGuard(engine, retention, clock);
+        this.bulkRemoval = new BulkRemoval(engine, tombstoneGuard, limits.pageRecords());
+        this.reservedRecords = new ReservedRecords(engine, tombstoneGuard, retention, clock);
         this.votes = new StoredVotes(engine, clock);
         this.journal = new MemberJournal(engine, ports);
         this.bulk = new BulkThrottle(engine.capacity()::isLagging, clock, ports.scheduler());
@@ -194,15 +194,15 @@ public final class StorageService {
     private HandlerTable handlers() {
         return new HandlerTable("The storage")
                 .on(StorageMessages.Fetch.class, fetch -> Future.succeededFuture(fetch(fetch)))
-                .on(StorageMessages.Look.class, look -> Future.succeededFuture(look(look)))
+                .on(StorageMessages.Look.class, lookup -> Future.succeededFuture(lookup(lookup)))
                 .on(StorageMessages.Write.class, this::write)
                 .on(StorageMessages.ChangeExpiry.class, this::changeExpiry)
                 .on(StorageMessages.UnlessAbandoned.class, this::unlessAbandoned)
                 .on(StorageMessages.MintDot.class, mint -> Future.succeededFuture(engine.mintDot()))
                 .on(StorageMessages.StoreVotes.class, store -> votes.cast(store.messages(), store.maxBytes()))
-                .on(StorageMessages.AwaitDurable.class, await -> durable(await.sequence()))
+                .on(StorageMessages.AwaitDurable.class, await -> awaitDurable(await.sequence()))
                 .on(StorageMessages.Merge.class, merge -> merge(merge.records(), appender::merge))
-                .on(StorageMessages.MergeOfDeparted.class, merge -> merge(merge.records(), old::mergeYoung))
+                .on(StorageMessages.MergeOfDeparted.class, merge -> merge(merge.records(), tombstoneGuard::mergeYoung))
                 .on(StorageMessages.Receive.class, this::receive)
                 .on(StorageMessages.TakeSnapshot.class, take -> snapshot())
                 .on(StorageMessages.SaveFile.class, this::save)
@@ -232,7 +232,7 @@ public final class StorageService {
                 .on(
                         StorageMessages.PurgeExpired.class,
                         purge -> Future.succeededFuture(engine.remove(purge.key(), purge.digest())))
-                .on(StorageMessages.Purge.class, purge -> old.purge(purge.request()))
+                .on(StorageMessages.Purge.class, purge -> tombstoneGuard.purge(purge.request()))
                 .on(StorageMessages.PurgeReserved.class, purge -> reservedRecords.purge(purge.request()))
                 .on(StorageMessages.DropExpiredValues.class, this::dropExpiredValues)
                 .on(StorageMessages.GetLastCommit.class, get -> Future.succeededFuture(engine.lastCommit()))
@@ -242,7 +242,7 @@ public final class StorageService {
                 .on(
                         StorageMessages.GetPurgeHorizon.class,
                         get -> Future.succeededFuture(metadata.purgeFiles().horizon()))
-                .on(StorageMessages.InheritPurgeHorizon.class, inherit -> old.inherit(inherit.horizon()))
+                .on(StorageMessages.InheritPurgeHorizon.class, inherit -> tombstoneGuard.inherit(inherit.horizon()))
                 .on(StorageMessages.SetAside.class, aside -> future(done -> metadata.setAside(aside.records(), done)))
                 .on(StorageMessages.PersistRemovals.class, persist -> persistRemovals())
                 .on(
@@ -257,7 +257,7 @@ public final class StorageService {
      * @throws KvorumException if the request was refused and had no effect
      */
     public <A> Future<A> handle(BusMessage<A> message) {
-        return handlers.answer(message);
+        return handlers.dispatch(message);
     }
 
     private Future<Appended> write(StorageMessages.Write write) {
@@ -270,48 +270,49 @@ public final class StorageService {
                 change.key(),
                 change.value(),
                 change.attributes(),
-                change.repeated(),
+                change.rewrittenDot(),
                 change.context(),
                 change.expiry()));
     }
 
     private Future<Appended> unlessAbandoned(StorageMessages.UnlessAbandoned guarded) {
-        guarded.abandonment().check();
+        guarded.abandonment().throwIfAbandoned();
         return handle(guarded.write());
     }
 
     /** Reads records for a coordinator. Any record but the first is omitted if it would exceed the size limit. */
     private StorageMessages.Fetched fetch(StorageMessages.Fetch fetch) {
-        List<Found> answers = new ArrayList<>(fetch.wanted().size());
+        List<Found> results = new ArrayList<>(fetch.wanted().size());
         long bytes = 0;
         for (StorageMessages.Wanted wanted : fetch.wanted()) {
             StoredRecord held = engine.find(wanted.key());
             if (held == null) {
-                answers.add(Found.NOTHING);
+                results.add(Found.NOTHING);
             } else if (bytes > 0 && bytes + held.length() > fetch.maxBytes()) {
-                answers.add(Found.PUT_OFF);
+                results.add(Found.OMITTED);
             } else {
                 // A record that is only compared counts too, because its digest reads all of it on this loop.
                 bytes += held.length();
-                boolean same = wanted.held() != null && wanted.held().equals(held.digest());
-                answers.add(same ? Found.SAME : Found.of(held.record()));
+                boolean same =
+                        wanted.knownDigest() != null && wanted.knownDigest().equals(held.digest());
+                results.add(same ? Found.SAME : Found.of(held.record()));
             }
         }
-        return new StorageMessages.Fetched(answers);
+        return new StorageMessages.Fetched(results);
     }
 
-    private StorageMessages.Looked look(StorageMessages.Look look) {
-        StoredRecord held = engine.find(look.key());
+    private StorageMessages.Looked lookup(StorageMessages.Look lookup) {
+        StoredRecord held = engine.find(lookup.key());
         if (held == null) {
             return new StorageMessages.Looked(null, null, 0);
         }
-        return held.length() > look.maxBytes()
+        return held.length() > lookup.maxBytes()
                 ? new StorageMessages.Looked(null, null, held.length())
-                : new StorageMessages.Looked(held.record(), look.digested() ? held.digest() : null, 0);
+                : new StorageMessages.Looked(held.record(), lookup.withDigest() ? held.digest() : null, 0);
     }
 
     private Future<StorageMessages.Slice> reserved(StorageMessages.NextReserved next) {
-        return reservedWalks.next(new StorageMessages.NextSlice(next.wanted(), 0, next.digested(), next.cursor()));
+        return reservedWalks.next(new StorageMessages.NextSlice(next.wanted(), 0, next.withDigest(), next.cursor()));
     }
 
     private static Future<Void> prefetched(Consumer<Runnable> prefetch) {
@@ -337,35 +338,35 @@ public final class StorageService {
             lines.add(record.line());
             digests.add(record.digest());
             bytes[0] += record.length();
-            return lines.size() < EXPIRED_AT_ONCE && bytes[0] < EXPIRED_BYTES_AT_ONCE;
+            return lines.size() < MAX_EXPIRED_RECORDS && bytes[0] < MAX_EXPIRED_BYTES;
         });
         return new StorageMessages.Slice(lines, digests, cursor, lines.size());
     }
 
-    private Future<ListedPage> list(KeysRequest asked) {
+    private Future<ListedPage> list(KeysRequest request) {
         Promise<Optional<ListedPage>> read = Promise.promise();
         prefetcher.list(
-                asked.prefix(),
-                asked.directory(),
-                asked.after(),
-                asked.maxKeys(),
-                asked.maxBytes(),
+                request.prefix(),
+                request.directory(),
+                request.after(),
+                request.maxKeys(),
+                request.maxBytes(),
                 engine.nowMillis(),
                 read::complete);
-        return read.future().compose(page -> inTurn(page.isPresent() ? page::get : listing(asked)));
+        return read.future().compose(page -> enqueueListing(page.isPresent() ? page::get : listing(request)));
     }
 
-    private Supplier<ListedPage> listing(KeysRequest asked) {
+    private Supplier<ListedPage> listing(KeysRequest request) {
         return store.list(
-                asked.prefix(),
-                asked.directory(),
-                asked.after(),
-                asked.maxKeys(),
-                asked.maxBytes(),
+                request.prefix(),
+                request.directory(),
+                request.after(),
+                request.maxKeys(),
+                request.maxBytes(),
                 engine.nowMillis());
     }
 
-    private Future<ListedPage> inTurn(Supplier<ListedPage> list) {
+    private Future<ListedPage> enqueueListing(Supplier<ListedPage> list) {
         Promise<ListedPage> listed = Promise.promise();
         engine.lists().run(list, listed::complete);
         return listed.future();
@@ -387,7 +388,7 @@ public final class StorageService {
         long last = 0;
         for (Record record : records) {
             try {
-                Appended appended = old.merge(record, into);
+                Appended appended = tombstoneGuard.merge(record, into);
                 sequences[failures.size()] = appended.sequence();
                 last = Math.max(last, appended.sequence());
                 failures.add(Optional.empty());
@@ -395,9 +396,9 @@ public final class StorageService {
                 failures.add(Optional.of(refused));
             }
         }
-        return durable(last).transform(result -> {
+        return awaitDurable(last).transform(result -> {
             if (result.failed()) {
-                tellApart(failures, sequences);
+                resolveIndividually(failures, sequences);
             }
             return Future.succeededFuture(new StorageMessages.MergeResults(failures));
         });
@@ -411,17 +412,18 @@ public final class StorageService {
      * Gives each record its own outcome. A full disk may have dropped the last record after earlier ones were
      * committed.
      */
-    private void tellApart(List<Optional<KvorumException>> failures, long[] sequences) {
+    private void resolveIndividually(List<Optional<KvorumException>> failures, long[] sequences) {
         for (int i = 0; i < sequences.length; i++) {
             int at = i;
             if (failures.get(at).isEmpty()) {
                 // The outcome is known by now, so the callback runs immediately.
-                appender.whenDurable(sequences[at], () -> {}, failure -> failures.set(at, Optional.of((KvorumException) failure)));
+                appender.whenDurable(
+                        sequences[at], () -> {}, failure -> failures.set(at, Optional.of((KvorumException) failure)));
             }
         }
     }
 
-    private Future<Void> durable(long sequence) {
+    private Future<Void> awaitDurable(long sequence) {
         Promise<Void> durable = Promise.promise();
         appender.whenDurable(sequence, durable::complete, durable::fail);
         return durable.future();
@@ -429,7 +431,7 @@ public final class StorageService {
 
     private Future<Void> snapshot() {
         Promise<Void> taken = Promise.promise();
-        old.snapshot(result -> taken.complete(), failure -> taken.fail(notTaken(failure)));
+        tombstoneGuard.snapshot(result -> taken.complete(), failure -> taken.fail(snapshotFailure(failure)));
         return taken.future();
     }
 
@@ -443,12 +445,12 @@ public final class StorageService {
 
     private Future<Void> forcedSnapshot() {
         Promise<Void> taken = Promise.promise();
-        engine.snapshots().take(result -> taken.complete(), failure -> taken.fail(notTaken(failure)));
+        engine.snapshots().take(result -> taken.complete(), failure -> taken.fail(snapshotFailure(failure)));
         return taken.future();
     }
 
     /** Converts a snapshot's failure, which leaves the previous snapshot in use and the log unchanged. */
-    private static KvorumException notTaken(Throwable failure) {
+    private static KvorumException snapshotFailure(Throwable failure) {
         return failure instanceof KvorumException known
                 ? known
                 : new KvorumException(
@@ -466,7 +468,8 @@ public final class StorageService {
     }
 
     private Future<Boolean> remove(StorageMessages.Remove remove) {
-        return Future.succeededFuture(remove.isAllowed().getAsBoolean() && old.giveAway(remove.key(), remove.digest()));
+        return Future.succeededFuture(
+                remove.isAllowed().getAsBoolean() && tombstoneGuard.giveAway(remove.key(), remove.digest()));
     }
 
     private StorageMessages.Stats stats() {

@@ -135,12 +135,12 @@ final class StoreWalks {
     private Future<Slice> next(OpenWalk walk, Position from, NextSlice asked) {
         walk.usedNanos = clock.nanoTime();
         Walk records = from.records().copy();
-        Page page = new Page(asked.digested(), clock.nanoTime());
+        Page page = new Page(asked.withDigest(), clock.nanoTime());
         return fill(page, records).map(hasMore -> {
             walk.hasEnded = !hasMore;
             // Only transfers request a last slice again, so only their finished scans are kept. They want no digests,
             // and their selections are small.
-            if (walk.hasEnded && asked.digested()) {
+            if (walk.hasEnded && asked.withDigest()) {
                 walks.remove(walk);
             }
             long total = from.total() + page.lines.size();

@@ -42,7 +42,8 @@ final class StoredVotes {
         engine.appender()
                 .whenDurable(
                         last,
-                        () -> votes.complete(pending.stream().map(PendingVote::vote).toList()),
+                        () -> votes.complete(
+                                pending.stream().map(PendingVote::vote).toList()),
                         failure -> votes.complete(votesAfterFailure(pending, failure)));
         return votes.future();
     }

@@ -61,7 +61,7 @@ public final class BucketScans {
         scope.after(failures == 0 ? DifferingSections.COUNTING_MILLIS : RETRY_MILLIS, () -> {
             ask(node, new BucketDigests.Request(null, last.scan()))
                     .onComplete(next -> poll(node, next, 0, finished), failure -> {
-                        if (failures + 1 < ATTEMPTS && ReplicaFailures.mayPass(failure)) {
+                        if (failures + 1 < ATTEMPTS && ReplicaFailures.isTransient(failure)) {
                             poll(node, last, failures + 1, finished);
                         } else {
                             finished.fail(failure);

@@ -87,23 +87,23 @@ public final class Explainer {
      */
     private Future<Excerpt> own(String key, long deadline) {
         return ports.replicas()
-                .look(key, Record.SMALL_BYTES, false, deadline)
-                .compose(look -> look.heldBack() == 0
+                .lookup(key, Record.SMALL_BYTES, false, deadline)
+                .compose(look -> look.omittedBytes() == 0
                         ? fetch(settings.self(), key, deadline)
-                        : inTurn(key, look.heldBack(), deadline));
+                        : inTurn(key, look.omittedBytes(), deadline));
     }
 
     private Future<Excerpt> inTurn(String key, long lineBytes, long deadline) {
         Promise<Excerpt> held = Promise.promise();
-        LargeReads.Turn turn = largeReads.enter(lineBytes);
+        LargeReads.Ticket turn = largeReads.enqueue(lineBytes);
         Scheduler.Cancellable alarm = ports.scheduler().after(ports.millisUntil(deadline), () -> {
-            largeReads.forget(turn);
-            held.tryFail(LargeReads.tooLate(lineBytes));
+            largeReads.cancel(turn);
+            held.tryFail(LargeReads.timeoutFailure(lineBytes));
         });
-        turn.come().onSuccess(taken -> {
+        turn.admitted().onSuccess(taken -> {
             alarm.cancel();
             fetch(settings.self(), key, deadline)
-                    .andThen(done -> largeReads.leave(taken))
+                    .andThen(done -> largeReads.release(taken))
                     .onComplete(held);
         });
         return held.future();

@@ -90,10 +90,10 @@ final class Judge {
 
     private Read read() {
         Quorum quorum = layout.quorum(key, spec -> needsPaxos ? Math.max(spec.r(), spec.majority()) : spec.r());
-        if (!quorum.isMetBy(findings.held()::containsKey)) {
+        if (!quorum.isReachedBy(findings.held()::containsKey)) {
             return new Read(Outcome.UNAVAILABLE, false);
         }
-        return new Read(outcome(), quorum.isMetBy(id -> state(id) == State.STALE));
+        return new Read(outcome(), quorum.isReachedBy(id -> state(id) == State.STALE));
     }
 
     private Outcome outcome() {

@@ -239,7 +239,7 @@ public final class IncarnationMonitor implements TopologyListener {
      * configuration, and its disk may have been replaced. Members may have joined since, and now replicate keys that
      * this node considers its own.
      */
-    public boolean isAcquainted() {
+    public boolean hasCheckedMemberList() {
         return !trust.awaitsMembers() || incarnations().knowAnybody();
     }
 

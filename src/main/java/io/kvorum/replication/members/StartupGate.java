@@ -67,7 +67,7 @@ public final class StartupGate {
         return open && contact.isComplete();
     }
 
-    /** Whether writes no longer need to wait for {@link #acquainted}. Callable from any thread. */
+    /** Whether writes no longer need to wait for {@link #awaitFirstContact}. Callable from any thread. */
     public boolean isOver() {
         return over;
     }
@@ -79,14 +79,15 @@ public final class StartupGate {
      *
      * @return fails with NOT_READY if a new node has not heard from any other node
      */
-    public Future<Void> acquainted() {
-        if (incarnationMonitor.isAcquainted() && (incarnationMonitor.actor().isSettled() || contact.isComplete())) {
+    public Future<Void> awaitFirstContact() {
+        if (incarnationMonitor.hasCheckedMemberList()
+                && (incarnationMonitor.actor().isSettled() || contact.isComplete())) {
             return ended();
         }
         if (contact.isComplete()) {
             contact = pingAll.get();
         }
-        return contact.compose(asked -> incarnationMonitor.isAcquainted()
+        return contact.compose(asked -> incarnationMonitor.hasCheckedMemberList()
                 ? ended()
                 : Future.failedFuture(new KvorumException(
                         FailureCode.NOT_READY,

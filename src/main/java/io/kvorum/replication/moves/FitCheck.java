@@ -57,7 +57,7 @@ final class FitCheck {
     }
 
     /** Fails with MEMBER_CONFLICT if a node that joins without a move lacks the space for this share of all keys. */
-    Future<Void> requireRoom(String newcomer, Applicant.Room room, double share) {
+    Future<Void> requireRoom(String newcomer, Applicant.StorageCapacity room, double share) {
         Ring ring = membership.ring();
         return statuses(membership.topology().members().stream()).compose(statuses -> {
             long bytes = Math.round(share * MovePlan.bytesOfAllKeys(ring, statuses, room.isOnDisk()));

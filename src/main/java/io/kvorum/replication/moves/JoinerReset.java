@@ -101,7 +101,7 @@ final class JoinerReset {
     }
 
     /** A removal may wait for the disk, while the node becomes a member and its transfer skips the record as present. */
-    private Future<?> remove(List<Replicas.Held> records) {
+    private Future<?> remove(List<Replicas.DigestedRecord> records) {
         removed += records.size();
         isUnsaved |= !records.isEmpty();
         return Future.all(

@@ -202,8 +202,10 @@ record MovePlanner(
     }
 
     private boolean hasLost(String id) {
-        Readiness said = reports.readiness().get(id);
-        return said != null && said.version() == topology.layout().version() && said.copy() == Readiness.Copy.LOST;
+        Readiness reported = reports.readiness().get(id);
+        return reported != null
+                && reported.version() == topology.layout().version()
+                && reported.copy() == Readiness.Copy.LOST;
     }
 
     /**
@@ -222,10 +224,10 @@ record MovePlanner(
 
     /** Whether the node has reported that it holds its ranges under exactly the current members and layout. */
     private boolean isReady(String id) {
-        Readiness said = reports.readiness().get(id);
-        return said != null
-                && said.version() == topology.layout().version()
-                && said.settledAt() == topology.lastChange();
+        Readiness reported = reports.readiness().get(id);
+        return reported != null
+                && reported.version() == topology.layout().version()
+                && reported.settledAt() == topology.lastChange();
     }
 
     /**

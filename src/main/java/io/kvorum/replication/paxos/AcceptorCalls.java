@@ -89,7 +89,7 @@ final class AcceptorCalls {
             return;
         }
         Quorum quorum = writeQuorum();
-        if (quorum.isMetBy(ports.replicas()::isUp)) {
+        if (quorum.isReachedBy(ports.replicas()::isUp)) {
             step.run();
             return;
         }
@@ -179,7 +179,7 @@ final class AcceptorCalls {
             String error = String.valueOf(failed.cause().getMessage());
             obstacle = (error.startsWith("Node " + node + " ") ? "" : "The request failed on " + node + ": ") + error;
             // A hint of a PrepareAndAccept would spread a write that no majority may have promised.
-            if (message instanceof Accept accept && ReplicaFailures.isForLater(failed.cause()) && !isAlone()) {
+            if (message instanceof Accept accept && ReplicaFailures.needsHint(failed.cause()) && !isAlone()) {
                 context.hints().add(node, accept.record());
             }
         }
@@ -187,7 +187,7 @@ final class AcceptorCalls {
 
     /** Ends the phase if the votes so far decide it. */
     void judge(PaxosMessage message, VoteTally votes, Runnable retry, Consumer<VoteTally> granted) {
-        if (votes.verdict() == Verdict.MET) {
+        if (votes.verdict() == Verdict.REACHED) {
             phase++;
             granted.accept(votes);
             return;
@@ -199,7 +199,7 @@ final class AcceptorCalls {
                 ports.listener().roundEnded(false);
             }
             change.waitFor(votes.isOvertaken() ? Waits.Cause.KEY : Waits.Cause.PEER);
-            minBallot = minBallot.max(votes.floor());
+            minBallot = minBallot.max(votes.ballotToExceed());
             votes.decisiveFailure(ReplicaFailures::isFull).ifPresentOrElse(this::giveUpAsFull, () -> retryLater(retry));
         }
     }

@@ -62,7 +62,7 @@ final class CombinedRound {
         acceptors.collect(new Quorum(List.of(self), 1), node -> acceptors.send(node, prepare), own -> {
             patience.cancel();
             Optional<Base> base =
-                    own.verdict() == Verdict.MET ? Base.of(own.merged(), own.nowMillis()) : Optional.empty();
+                    own.verdict() == Verdict.REACHED ? Base.of(own.merged(), own.nowMillis()) : Optional.empty();
             if (base.isPresent()
                     && change.changes(own.merged().shownAt(own.nowMillis()).last())) {
                 propose(proposer.applyChange(own, prepare.ballot()), base.get());

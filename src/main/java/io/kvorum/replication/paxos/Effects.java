@@ -24,9 +24,9 @@ final class Effects {
 
     static boolean applies(WriteRequest request, Sibling found) {
         return request.isAdd()
-                ? request.holdsFor(found)
+                ? request.conditionsHold(found)
                         && Addition.of(request.options()).sum(found).isPresent()
-                : request.changes(found);
+                : request.wouldModify(found);
     }
 
     /** The sibling that a request writes, if it {@link #applies}. */
@@ -46,7 +46,7 @@ final class Effects {
 
     /** Why a request does not apply to a key in this state. */
     static KvorumException refusal(WriteRequest request, ReadAnswer standing, long nowMillis) {
-        if (!request.holdsFor(AnswerJson.onlyValue(standing.versioned()))) {
+        if (!request.conditionsHold(AnswerJson.onlyValue(standing.versioned()))) {
             return AnswerJson.conditionFailed(standing);
         }
         return request.isAdd()

@@ -20,29 +20,29 @@ record LocalRecords(ReplicationPorts ports, HybridClock ballots, LargeReads larg
     /** Runs the work when there is memory for it. The state that it gets is only a guess, and empty for a large record. */
     <T> Future<T> withState(String key, long deadlineNanos, Function<Versioned, Future<T>> work) {
         return ports.replicas()
-                .look(key, Record.SMALL_BYTES, false, deadlineNanos)
-                .otherwise(Replicas.Look.UNKNOWN)
+                .lookup(key, Record.SMALL_BYTES, false, deadlineNanos)
+                .otherwise(Replicas.Lookup.UNKNOWN)
                 .compose(look -> {
                     Versioned own = look.record() == null
                             ? Versioned.empty()
                             : look.record().versioned();
                     ballots.observe(own.latest());
-                    return look.heldBack() == 0
+                    return look.omittedBytes() == 0
                             ? work.apply(own)
-                            : awaitMemory(look.heldBack(), deadlineNanos)
+                            : awaitMemory(look.omittedBytes(), deadlineNanos)
                                     .compose(taken -> Coordinator.guarded(() -> work.apply(own))
-                                            .onComplete(ended -> largeReads.leave(taken)));
+                                            .onComplete(ended -> largeReads.release(taken)));
                 });
     }
 
     private Future<Long> awaitMemory(long lineBytes, long deadlineNanos) {
-        LargeReads.Turn turn = largeReads.enter(lineBytes);
+        LargeReads.Ticket turn = largeReads.enqueue(lineBytes);
         Promise<Long> taken = Promise.promise();
         Scheduler.Cancellable alarm = ports.scheduler().after(ports.millisUntil(deadlineNanos), () -> {
-            largeReads.forget(turn);
-            taken.fail(LargeReads.tooLate(lineBytes));
+            largeReads.cancel(turn);
+            taken.fail(LargeReads.timeoutFailure(lineBytes));
         });
-        turn.come().onSuccess(bytes -> {
+        turn.admitted().onSuccess(bytes -> {
             alarm.cancel();
             ports.scheduler().soon(() -> taken.complete(bytes));
         });

@@ -16,7 +16,7 @@ final class PaxosReadRepair {
     PaxosReadRepair(String key, List<String> replicas, long deadlineNanos, ProposerContext context) {
         this.ports = context.ports();
         this.repair = new ReadRepair(context.settings(), ports)
-                .ofRead(deadlineNanos, ports.clock().machineMillis());
+                .forRead(deadlineNanos, ports.clock().machineMillis());
         this.tally = new ReadTally(key, replicas, 1, context.settings().policy());
     }
 
@@ -26,12 +26,12 @@ final class PaxosReadRepair {
             return;
         }
         if (vote instanceof Vote.State state) {
-            tally.answered(node, state.held().orElse(null));
+            tally.responded(node, state.held().orElse(null));
         } else {
             tally.failed(node);
         }
         ended = tally.pending().isEmpty();
-        if (ended && tally.hasStale() && !isRoundUnderWay() && repair.isWorthwhile(tally.mergedRecord())) {
+        if (ended && tally.hasStale() && !isRoundUnderWay() && repair.shouldRepair(tally.mergedRecord())) {
             tally.repairPlan().stale().forEach(stale -> repair.send(stale, tally.mergedRecord()));
         }
     }

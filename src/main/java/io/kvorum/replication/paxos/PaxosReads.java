@@ -76,7 +76,7 @@ final class PaxosReads {
     private Future<ReadAnswer> readAtHome(String key, boolean repairs, long deadlineNanos) {
         String self = context.settings().self();
         String home = layout.get().ring().replicas(key).nodes().stream()
-                .filter(node -> !suspicion.isSilent(node))
+                .filter(node -> !suspicion.pollUnresponsive(node))
                 .findFirst()
                 .orElse(self);
         if (home.equals(self)) {
@@ -84,7 +84,7 @@ final class PaxosReads {
         }
         long halfTime = ports.nanosIn(ports.millisUntil(deadlineNanos) / 2);
         return suspicion
-                .unlessSilent(home, context.paxosPorts().forwardRead(home, key, halfTime))
+                .awaitUnlessUnresponsive(home, context.paxosPorts().forwardRead(home, key, halfTime))
                 .transform((response, failure) -> failure != null
                         ? readHere(key, deadlineNanos)
                         : response.map(Future::succeededFuture).orElseGet(() -> readOnce(key, repairs, deadlineNanos)));

@@ -59,13 +59,14 @@ final class PaxosWrites {
     }
 
     Future<WriteAnswer> write(WriteRequest request, PreferenceList replicas) {
-        boolean hasId = request.options().says(RequestFields.ID);
+        boolean hasId = request.options().contains(RequestFields.ID);
         // A forwarded write may have its id from the node that forwarded it, and a client that cannot repeat it.
         boolean isRepeatable = hasId && !request.forwarded();
         int place = replicas.nodes().indexOf(context.settings().self());
         // A replica that is still receiving the key may be unable to finish a round, so another should run it.
-        KvorumException receiving =
-                request.forwarded() ? context.members().readGate().refusal(request.key()).orElse(null) : null;
+        KvorumException receiving = request.forwarded()
+                ? context.members().readGate().refusal(request.key()).orElse(null)
+                : null;
         List<String> behind =
                 replicas.nodes().subList(place + 1, replicas.nodes().size());
         if (receiving != null && !responsive(behind).isEmpty()) {
@@ -98,7 +99,7 @@ final class PaxosWrites {
 
     private Future<WriteAnswer> writeHere(WriteRequest request, boolean isRepeatable) {
         request.waits().waitFor(Waits.Cause.KEY);
-        if (request.isAdd() || request.options().says(RequestFields.ID)) {
+        if (request.isAdd() || request.options().contains(RequestFields.ID)) {
             return inBatch(request, null, isRepeatable);
         }
         String key = request.key();
@@ -149,7 +150,7 @@ final class PaxosWrites {
     /** See {@link PaxosCoordinator#finish}. The write keeps the dot that it has, so it cannot be forwarded. */
     Future<WriteAnswer> finish(WriteRequest request, Sibling sent) {
         request.waits().waitFor(Waits.Cause.KEY);
-        if (request.options().says(RequestFields.ID)) {
+        if (request.options().contains(RequestFields.ID)) {
             return inBatch(request, sent, !request.forwarded());
         }
         Function<Versioned, Future<WriteAnswer>> work =

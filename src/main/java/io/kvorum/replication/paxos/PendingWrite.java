@@ -28,7 +28,7 @@ record PendingWrite(
     }
 
     boolean hasId() {
-        return request.options().says(RequestFields.ID);
+        return request.options().contains(RequestFields.ID);
     }
 
     /** Adds share rounds, and so do plain writes. Any other write has a timestamp of its own, which may be a lock's fencing token. */
@@ -45,7 +45,7 @@ record PendingWrite(
     /** Fails the write if its caller has given up. Allowed only while no round that contains the write can be chosen. */
     void refuseIfAbandoned() {
         try {
-            request.abandonment().check();
+            request.abandonment().throwIfAbandoned();
         } catch (KvorumException abandoned) {
             answer.tryFail(abandoned);
         }

@@ -168,7 +168,7 @@ final class Proposer {
         Versioned held = votes.merged();
         Layout layout = acceptors.electorate().layout();
         boolean isOnW = isWMetByMajority(layout) && (!layout.isMoving() || isWMetByMajority(layout.next()));
-        return votes.isSettled() && (held.isReserved() || held.isEmpty() || isOnW);
+        return votes.isReadableWithoutWriteBack() && (held.isReserved() || held.isEmpty() || isOnW);
     }
 
     private static boolean isWMetByMajority(Layout layout) {
@@ -181,7 +181,7 @@ final class Proposer {
                 electorate.layout().spec().n(),
                 votes.required(),
                 electorate.nodes().size(),
-                votes.agreed(),
+                votes.grantedBy(),
                 true);
         acceptors.complete(new Learned(new ReadAnswer(key, state, quorum), isChosen));
     }

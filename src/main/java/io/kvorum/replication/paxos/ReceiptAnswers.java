@@ -48,7 +48,7 @@ final class ReceiptAnswers {
                 : Checksum.of(value.bytes(), 0, value.bytes().length);
         for (RequestField<?> field : DECISIVE) {
             // Strings and numbers have the same hash in every JVM.
-            checksum = 65_599 * checksum + Objects.hashCode(field.saidBy(request));
+            checksum = 65_599 * checksum + Objects.hashCode(field.encodedValueIn(request));
         }
         return checksum;
     }

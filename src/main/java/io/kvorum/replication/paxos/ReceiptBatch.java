@@ -271,7 +271,7 @@ final class ReceiptBatch implements Change {
             if (sent != null) {
                 until = Math.max(until, Needed.until(sent.expiresMillis(), sent.timestamp()));
             }
-            if (entry.attempt.isPlainRepeat() && entry.request.kind().hasValue()) {
+            if (entry.attempt.isPlainRetry() && entry.request.kind().hasValue()) {
                 // An earlier attempt may have left a plain copy on a replica that this round has not heard.
                 Expiry expiry = Objects.requireNonNullElse(entry.request.expiry(), Expiry.NEVER);
                 until = Math.max(

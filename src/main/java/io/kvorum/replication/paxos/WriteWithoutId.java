@@ -63,7 +63,7 @@ final class WriteWithoutId implements Change {
         if (isMadeFromBase()) {
             return isBase(value);
         }
-        return adds != null ? adds.changes(value) : request.changes(value);
+        return adds != null ? adds.changes(value) : request.wouldModify(value);
     }
 
     private boolean isMadeFromBase() {
@@ -146,13 +146,14 @@ final class WriteWithoutId implements Change {
 
     /** Each round gives the write a later timestamp, with which it could undo what its caller has written since. */
     private void requireWanted() {
-        String abandoned = request == null ? null : request.abandonment().reason().orElse(null);
+        String abandoned =
+                request == null ? null : request.abandonment().reason().orElse(null);
         if (abandoned != null && mayBeWritten()) {
             throw new KvorumException(
                     FailureCode.OUTCOME_UNKNOWN, abandoned + ". The write may or may not have been applied");
         }
         if (abandoned != null) {
-            request.abandonment().check();
+            request.abandonment().throwIfAbandoned();
         }
     }
 

@@ -62,7 +62,7 @@ public final class BulkRemoval {
      * @param confirmedLeft how many of those are at confirmed positions
      */
     public record Step(
-            List<Replicas.Held> unconfirmed,
+            List<Replicas.DigestedRecord> unconfirmed,
             int removed,
             long removedBytes,
             long left,
@@ -204,7 +204,7 @@ public final class BulkRemoval {
         private final Request request;
         private final BitSet changed;
         private final List<Record> removed = new ArrayList<>();
-        private final List<Replicas.Held> unconfirmed = new ArrayList<>();
+        private final List<Replicas.DigestedRecord> unconfirmed = new ArrayList<>();
         private int confirmed;
         private long removedBytes;
         private long bytes;
@@ -232,7 +232,7 @@ public final class BulkRemoval {
                 removed.add(record);
                 removedBytes += stored.length();
             } else {
-                unconfirmed.add(new Replicas.Held(record, stored.digest()));
+                unconfirmed.add(new Replicas.DigestedRecord(record, stored.digest()));
             }
             confirmed += isConfirmed ? 1 : 0;
             bytes += stored.length();

@@ -194,7 +194,7 @@ final class CleanupCheck implements TopologyListener {
         }
 
         @Override
-        public Future<?> visit(List<Replicas.Held> records, PacedWalk.Part part) {
+        public Future<?> visit(List<Replicas.DigestedRecord> records, PacedWalk.Part part) {
             found = true;
             return Future.succeededFuture();
         }

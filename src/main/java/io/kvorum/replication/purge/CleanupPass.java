@@ -146,7 +146,7 @@ final class CleanupPass implements PacedWalk.Visitor {
     }
 
     private static boolean mayClear(Throwable failure) {
-        return ReplicaFailures.mayPass(failure) || ReplicaFailures.isFull(failure);
+        return ReplicaFailures.isTransient(failure) || ReplicaFailures.isFull(failure);
     }
 
     private RecordWalk.Page pageOf(BulkRemoval.Step step) {
@@ -186,7 +186,7 @@ final class CleanupPass implements PacedWalk.Visitor {
     }
 
     @Override
-    public Future<?> visit(List<Replicas.Held> records, PacedWalk.Part part) {
+    public Future<?> visit(List<Replicas.DigestedRecord> records, PacedWalk.Part part) {
         return PacedWalk.each(records, own -> handover.toAll(own, part)
                 .compose(isHeld -> isHeld && !host.kept().get().test(own.record())
                         ? host.storage().remove(own, this::isAllowed)

@@ -20,7 +20,7 @@ public interface CleanupStorage {
     Future<Integer> liveKeys();
 
     /** Removes a record that other nodes have taken over, unless it has changed. Yields whether it was removed. */
-    Future<Boolean> remove(Replicas.Held held, BooleanSupplier isAllowed);
+    Future<Boolean> remove(Replicas.DigestedRecord held, BooleanSupplier isAllowed);
 
     /** See {@link BulkRemoval#begin}. */
     Future<Long> beginBulkRemoval(KeyRanges ranges, BooleanSupplier isAllowed);

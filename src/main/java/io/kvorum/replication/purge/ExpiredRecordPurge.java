@@ -40,7 +40,7 @@ public final class ExpiredRecordPurge {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final LongFunction<RecordWalk> expired;
-    private final Function<Replicas.Held, Future<Boolean>> purge;
+    private final Function<Replicas.DigestedRecord, Future<Boolean>> purge;
     private final Supplier<Layout> layout;
     private volatile long waiting;
 
@@ -54,7 +54,7 @@ public final class ExpiredRecordPurge {
     public ExpiredRecordPurge(
             BackgroundContext context,
             LongFunction<RecordWalk> expired,
-            Function<Replicas.Held, Future<Boolean>> purge,
+            Function<Replicas.DigestedRecord, Future<Boolean>> purge,
             Supplier<Layout> layout) {
         this.context = context;
         this.settings = context.settings();
@@ -104,11 +104,11 @@ public final class ExpiredRecordPurge {
         }
 
         @Override
-        public Future<?> visit(List<Replicas.Held> records, PacedWalk.Part part) {
+        public Future<?> visit(List<Replicas.DigestedRecord> records, PacedWalk.Part part) {
             return PacedWalk.each(records, own -> visit(own, part));
         }
 
-        private Future<Void> visit(Replicas.Held own, PacedWalk.Part part) {
+        private Future<Void> visit(Replicas.DigestedRecord own, PacedWalk.Part part) {
             String key = own.record().key();
             List<String> nodes = by.replicas(key).nodes();
             int required = Math.min(nodes.size(), spec.n() - spec.w() + 1);
@@ -118,7 +118,7 @@ public final class ExpiredRecordPurge {
             for (String node : nodes) {
                 if (node.equals(settings.self()) || ports.replicas().isUp(node)) {
                     answers.add(ports.replicas().fetch(node, key, own, until).onSuccess(theirs -> {
-                        tally.answered(node, theirs);
+                        tally.responded(node, theirs);
                         if (theirs != null && !theirs.equals(own.record())) {
                             part.answered(theirs.line().length);
                         }
@@ -132,8 +132,8 @@ public final class ExpiredRecordPurge {
         }
 
         /** Removes the record if the responses allow it, and yields whether it was removed. */
-        private Future<Boolean> decide(ReadTally tally, Replicas.Held own) {
-            if (tally.verdict() != Verdict.MET || isDone() || !ports.clock().isConfirmed()) {
+        private Future<Boolean> decide(ReadTally tally, Replicas.DigestedRecord own) {
+            if (tally.verdict() != Verdict.REACHED || isDone() || !ports.clock().isConfirmed()) {
                 return Future.succeededFuture(false);
             }
             RepairPlan plan = tally.repairPlan();

@@ -50,7 +50,7 @@ final class Handover {
     }
 
     /** Yields whether every replica has the record on disk, or a record that supersedes it. Never fails. */
-    Future<Boolean> toAll(Replicas.Held own, PacedWalk.Part part) {
+    Future<Boolean> toAll(Replicas.DigestedRecord own, PacedWalk.Part part) {
         List<String> nodes = ring.replicas(own.record().key()).nodes();
         if (nodes.stream().anyMatch(absent::contains)) {
             return Future.succeededFuture(false);
@@ -70,13 +70,13 @@ final class Handover {
             if (refusals.merge(node, 1, Integer::sum) == MAX_REFUSALS) {
                 giveUp(node);
             }
-        } else if (ReplicaFailures.mayPass(failure)) {
+        } else if (ReplicaFailures.isTransient(failure)) {
             part.failed(node);
         }
     }
 
     /** A node that is still receiving the key refuses the fetch, so it is not sent what its own transfer will bring. */
-    private Future<Void> to(String node, Replicas.Held own, PacedWalk.Part part) {
+    private Future<Void> to(String node, Replicas.DigestedRecord own, PacedWalk.Part part) {
         long until = ports.nanosIn(settings.peerTimeoutMillis());
         return ports.replicas().fetch(node, own.record().key(), own, until).compose(theirs -> {
             if (theirs != null && !theirs.equals(own.record())) {

@@ -91,7 +91,7 @@ final class HeldBackScan {
         }
 
         @Override
-        public Future<?> visit(List<Replicas.Held> records, PacedWalk.Part part) {
+        public Future<?> visit(List<Replicas.DigestedRecord> records, PacedWalk.Part part) {
             found += records.stream()
                     .mapToLong(held -> held.record().line().length)
                     .sum();

@@ -58,9 +58,9 @@ final class PurgePermit {
      * unverified members to the scan as failed.
      */
     Future<?> whenGranted(
-            List<Replicas.Held> records,
+            List<Replicas.DigestedRecord> records,
             PacedWalk.Part part,
-            BiFunction<List<Replicas.Held>, KeyHolders, Future<?>> purge) {
+            BiFunction<List<Replicas.DigestedRecord>, KeyHolders, Future<?>> purge) {
         if (isGranted) {
             return purgeFree(records, purge);
         }
@@ -72,9 +72,10 @@ final class PurgePermit {
     }
 
     private Future<?> purgeFree(
-            List<Replicas.Held> records, BiFunction<List<Replicas.Held>, KeyHolders, Future<?>> purge) {
+            List<Replicas.DigestedRecord> records,
+            BiFunction<List<Replicas.DigestedRecord>, KeyHolders, Future<?>> purge) {
         KeyHolders now = holders.get();
-        List<Replicas.Held> free = records.stream()
+        List<Replicas.DigestedRecord> free = records.stream()
                 .filter(held -> !now.isHeldBy(held.record().key(), skipped))
                 .toList();
         if (free.size() < records.size()) {

@@ -15,7 +15,7 @@ public interface PurgeStorage extends CleanupStorage {
     RecordWalk expired(Expired kind, long untilMillis);
 
     /** Removes an expired record that is no longer needed, unless it has changed. Yields whether it was removed. */
-    Future<Boolean> purgeExpired(Replicas.Held held);
+    Future<Boolean> purgeExpired(Replicas.DigestedRecord held);
 
     /** Removes tombstones, or says whether they may be removed. */
     Future<List<Boolean>> purge(PurgeRequest request);

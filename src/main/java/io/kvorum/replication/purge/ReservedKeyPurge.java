@@ -142,15 +142,15 @@ final class ReservedKeyPurge {
         }
 
         @Override
-        public Future<?> visit(List<Replicas.Held> records, PacedWalk.Part part) {
-            List<Replicas.Held> atRest = records.stream()
+        public Future<?> visit(List<Replicas.DigestedRecord> records, PacedWalk.Part part) {
+            List<Replicas.DigestedRecord> atRest = records.stream()
                     .filter(held ->
                             host.paxos().gate().isAtRest(List.of(held.record().key())))
                     .toList();
             return permit.whenGranted(atRest, part, (free, holders) -> purge(free, holders, part));
         }
 
-        private Future<?> purge(List<Replicas.Held> records, KeyHolders holders, PacedWalk.Part part) {
+        private Future<?> purge(List<Replicas.DigestedRecord> records, KeyHolders holders, PacedWalk.Part part) {
             long floor = floorAbove(records);
             List<String> keys =
                     records.stream().map(held -> held.record().key()).toList();
@@ -164,7 +164,7 @@ final class ReservedKeyPurge {
          * The lowest floor that covers these keys. It is not taken from the clock, because a floor that a wrong clock
          * had raised would push all later ballots into the future.
          */
-        private long floorAbove(List<Replicas.Held> records) {
+        private long floorAbove(List<Replicas.DigestedRecord> records) {
             long latest = records.stream()
                     .mapToLong(
                             held -> ReservedKeys.unusedSinceMillis(held.record().versioned()))

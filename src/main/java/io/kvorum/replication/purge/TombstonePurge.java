@@ -164,9 +164,9 @@ public final class TombstonePurge {
         }
 
         @Override
-        public Future<?> visit(List<Replicas.Held> records, PacedWalk.Part part) {
+        public Future<?> visit(List<Replicas.DigestedRecord> records, PacedWalk.Part part) {
             long now = ports.clock().wallMillis();
-            List<Replicas.Held> due = records.stream()
+            List<Replicas.DigestedRecord> due = records.stream()
                     .filter(held -> retention.hasExpired(held.record(), now))
                     .toList();
             if (due.isEmpty()) {
@@ -176,7 +176,7 @@ public final class TombstonePurge {
                     .compose(answers -> remove(answers.agreed(), of, part)));
         }
 
-        private List<Tombstone> identify(List<Replicas.Held> records) {
+        private List<Tombstone> identify(List<Replicas.DigestedRecord> records) {
             return records.stream()
                     .map(held -> new Tombstone(
                             held.record().key(),

@@ -247,7 +247,7 @@ final class Quarantine implements PacedWalk.Visitor {
     }
 
     @Override
-    public Future<?> visit(List<Replicas.Held> records, PacedWalk.Part part) {
+    public Future<?> visit(List<Replicas.DigestedRecord> records, PacedWalk.Part part) {
         Layout layout = members.membership().layout();
         Scope scan = scanning;
         return horizonOfFiles()
@@ -354,7 +354,7 @@ final class Quarantine implements PacedWalk.Visitor {
             this.part = part;
         }
 
-        Future<Void> run(List<Replicas.Held> records) {
+        Future<Void> run(List<Replicas.DigestedRecord> records) {
             return PacedWalk.each(records, this::check).compose(checked -> {
                 if (members.membership().ring() != by.ring()) {
                     return Future.failedFuture("The replicas have changed");
@@ -386,7 +386,7 @@ final class Quarantine implements PacedWalk.Visitor {
                     });
         }
 
-        private Future<Void> check(Replicas.Held own) {
+        private Future<Void> check(Replicas.DigestedRecord own) {
             Record record = own.record();
             if (unexpired(record.versioned()).isEmpty()) {
                 return Future.succeededFuture();
@@ -414,7 +414,7 @@ final class Quarantine implements PacedWalk.Visitor {
         }
 
         /** Adds a replica's response to the evidence. Fails if the check must wait for that replica. */
-        private Future<?> ask(String node, Replicas.Held own, PurgeEvidence evidence) {
+        private Future<?> ask(String node, Replicas.DigestedRecord own, PurgeEvidence evidence) {
             PurgeStatus status = witnesses.statuses().get(node);
             if (status == null) {
                 return Future.failedFuture("Node " + node + " did not report its status");

@@ -211,7 +211,7 @@ final class Comparison implements PacedWalk.Visitor {
     }
 
     @Override
-    public Future<?> visit(List<Replicas.Held> held, PacedWalk.Part part) {
+    public Future<?> visit(List<Replicas.DigestedRecord> held, PacedWalk.Part part) {
         long now = ports.clock().wallMillis();
         return PacedWalk.each(
                 held, own -> isMember || mayHandOver(own.record(), now) ? visit(own, part) : Future.succeededFuture());
@@ -226,7 +226,7 @@ final class Comparison implements PacedWalk.Visitor {
         return !settings.retention().isOld(record, now) && !settings.retention().holdsOldValue(record, now);
     }
 
-    private Future<Void> visit(Replicas.Held own, PacedWalk.Part part) {
+    private Future<Void> visit(Replicas.DigestedRecord own, PacedWalk.Part part) {
         String key = own.record().key();
         PreferenceList replicas = ring.replicas(key);
         long until = ports.nanosIn(settings.peerTimeoutMillis());
@@ -254,7 +254,7 @@ final class Comparison implements PacedWalk.Visitor {
     private Future<Void> bringTogether(String key, PreferenceList replicas, PacedWalk.Part part) {
         long until = ports.nanosIn(settings.peerTimeoutMillis());
         // Read the record again, because it may have changed since the scan returned it.
-        return ports.replicas().look(key, Long.MAX_VALUE, true, until).transform((own, failure) -> {
+        return ports.replicas().lookup(key, Long.MAX_VALUE, true, until).transform((own, failure) -> {
             if (failure != null || !own.known()) {
                 others.forEach(part::failed);
                 return Future.succeededFuture();
@@ -264,7 +264,7 @@ final class Comparison implements PacedWalk.Visitor {
     }
 
     private Future<Void> bringTogether(
-            String key, PreferenceList replicas, Replicas.Look own, long until, PacedWalk.Part part) {
+            String key, PreferenceList replicas, Replicas.Lookup own, long until, PacedWalk.Part part) {
         // Ask all replicas, because a write whose coordinator was lost may be on any one of them.
         List<String> nodes = replicas.nodes().stream()
                 .filter(node -> !node.equals(settings.self()) && !absent.contains(node))
@@ -272,12 +272,12 @@ final class Comparison implements PacedWalk.Visitor {
         List<String> all = new ArrayList<>(nodes);
         all.add(settings.self());
         ReadTally tally = new ReadTally(key, all, all.size(), settings.policy());
-        tally.answered(settings.self(), own.record());
+        tally.responded(settings.self(), own.record());
         List<Future<Record>> answers = new ArrayList<>(nodes.size());
         for (String node : nodes) {
             answers.add(ports.replicas()
                     .fetch(node, key, own.held(), until)
-                    .onSuccess(record -> tally.answered(node, record))
+                    .onSuccess(record -> tally.responded(node, record))
                     .onFailure(failure -> failed(node, part)));
         }
         return Future.join(answers).transform(ended -> repair(tally, part));
@@ -294,7 +294,7 @@ final class Comparison implements PacedWalk.Visitor {
     }
 
     private Future<Void> repair(ReadTally tally, PacedWalk.Part part) {
-        if (!tally.hasStale() || !repair.isWorthwhile(tally.mergedRecord())) {
+        if (!tally.hasStale() || !repair.shouldRepair(tally.mergedRecord())) {
             return Future.succeededFuture();
         }
         RepairPlan plan = tally.repairPlan();
@@ -308,7 +308,7 @@ final class Comparison implements PacedWalk.Visitor {
                     .onFailure(failure -> {
                         if (ReplicaFailures.isFull(failure)) {
                             full.add(node);
-                        } else if (ReplicaFailures.mayPass(failure)) {
+                        } else if (ReplicaFailures.isTransient(failure)) {
                             failed(node, part);
                         }
                     }));

@@ -16,7 +16,7 @@ final class HintQueue {
     /** The sum of the hints' estimated sizes. */
     private long bytes;
     /** The number of hints, published for metrics scrapes. */
-    private volatile int shownSize;
+    private volatile int publishedSize;
 
     /**
      * A record that a node missed. A hint lacks the record's encoded line, which would hold the values a second time.
@@ -43,21 +43,21 @@ final class HintQueue {
         Hint earlier = hints.remove(hint.key());
         hints.put(hint.key(), hint);
         bytes += hint.bytes() - (earlier == null ? 0 : earlier.bytes());
-        shownSize = hints.size();
+        publishedSize = hints.size();
     }
 
     /** Removes a hint unless another hint for its key has replaced it, and returns whether it did. */
     boolean remove(Hint hint) {
         boolean removed = hints.remove(hint.key(), hint);
         bytes -= removed ? hint.bytes() : 0;
-        shownSize = hints.size();
+        publishedSize = hints.size();
         return removed;
     }
 
     void clear() {
         hints.clear();
         bytes = 0;
-        shownSize = 0;
+        publishedSize = 0;
     }
 
     Hint oldest() {
@@ -75,7 +75,7 @@ final class HintQueue {
 
     /** The number of hints. Callable from any thread. */
     int size() {
-        return shownSize;
+        return publishedSize;
     }
 
     long bytes() {

@@ -42,10 +42,10 @@ public final class HintedHandoff implements Hints {
      * The number of hints that this node keeps for itself even if the setting is lower, because no other node knows
      * that it lacks these records.
      */
-    private static final int OWN_RECORDS = 10_000;
+    private static final int MIN_OWN_HINTS = 10_000;
 
     /** The maximum number of hints that are sent to one node at a time. */
-    private static final int ROUND = 128;
+    private static final int MAX_BATCH_HINTS = 128;
 
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
@@ -61,7 +61,7 @@ public final class HintedHandoff implements Hints {
     /** The reserved keys whose hint for a former replica was dropped while a delivery could still be in transit. */
     private final RecentKeys withdrawn;
     /** The hint queue of each node. Modified on the coordinator's loop, and read by metrics scrapes. */
-    private final Map<String, Missed> missed = new ConcurrentSkipListMap<>();
+    private final Map<String, Target> targets = new ConcurrentSkipListMap<>();
 
     /**
      * Creates the service without any hints.
@@ -90,7 +90,7 @@ public final class HintedHandoff implements Hints {
     @Override
     public void add(String node, Record record) {
         if (isMember.test(node)) {
-            missed.computeIfAbsent(node, Missed::new).add(record);
+            targets.computeIfAbsent(node, Target::new).add(record);
             enforceMemoryLimit();
         }
     }
@@ -98,13 +98,13 @@ public final class HintedHandoff implements Hints {
     /** Drops hints for peers until all hints fit. This node's own hints stay, because nothing would repair their loss. */
     private void enforceMemoryLimit() {
         long excess = -settings.backlogBytes();
-        for (Missed one : missed.values()) {
-            excess += one.queue.bytes();
+        for (Target target : targets.values()) {
+            excess += target.queue.bytes();
         }
         while (excess > 0) {
-            Optional<Missed> largest = missed.values().stream()
-                    .filter(one -> !one.isOwn() && !one.queue.isEmpty())
-                    .max(Comparator.comparingLong(one -> one.queue.bytes()));
+            Optional<Target> largest = targets.values().stream()
+                    .filter(target -> !target.isOwn() && !target.queue.isEmpty())
+                    .max(Comparator.comparingLong(target -> target.queue.bytes()));
             if (largest.isEmpty()) {
                 return;
             }
@@ -114,28 +114,28 @@ public final class HintedHandoff implements Hints {
         }
     }
 
-    private Record joined(Hint earlier, Record later) {
+    private Record merge(Hint earlier, Record later) {
         Versioned both = earlier.versioned().merge(later.versioned(), settings.policy());
         return both.equals(later.versioned()) ? later : Record.of(later.key(), both);
     }
 
     /** The number of hints that wait for the node. Callable from any thread. */
     public int waiting(String node) {
-        Missed one = missed.get(node);
-        return one == null ? 0 : one.queue.size();
+        Target target = targets.get(node);
+        return target == null ? 0 : target.queue.size();
     }
 
     /** An estimate of the heap that the hints for the node take. */
     public long bytes(String node) {
-        Missed one = missed.get(node);
-        return one == null ? 0 : one.queue.bytes();
+        Target target = targets.get(node);
+        return target == null ? 0 : target.queue.bytes();
     }
 
     /** The timestamp of each waiting hint for a key, by the node that the hint is for. */
     public Map<String, HybridTimestamp> hintsOf(String key) {
         Map<String, HybridTimestamp> hints = new TreeMap<>();
-        missed.forEach((node, one) -> {
-            Hint hint = one.queue.find(key);
+        targets.forEach((node, target) -> {
+            Hint hint = target.queue.find(key);
             if (hint != null) {
                 hints.put(node, hint.versioned().maxTimestamp());
             }
@@ -146,15 +146,15 @@ public final class HintedHandoff implements Hints {
     /** Whether a hint may still bring a value of this key to a replica. */
     public boolean mayDeliverValue(String key) {
         return sent.wasNotedWithin(key, settings.retention().underWayMillis())
-                || missed.values().stream()
-                        .anyMatch(one -> hasValue(one.queue.find(key)) || hasValue(one.inFlight.get(key)));
+                || targets.values().stream()
+                        .anyMatch(target -> hasValue(target.queue.find(key)) || hasValue(target.inFlight.get(key)));
     }
 
     /** Whether a hint for any of these keys is waiting or being delivered. */
     public boolean hasHintFor(Predicate<String> keys) {
-        return missed.values().stream()
-                .anyMatch(one ->
-                        one.queue.hasKey(keys) || one.inFlight.keySet().stream().anyMatch(keys));
+        return targets.values().stream()
+                .anyMatch(target -> target.queue.hasKey(keys)
+                        || target.inFlight.keySet().stream().anyMatch(keys));
     }
 
     private static boolean hasValue(Hint hintOrNull) {
@@ -163,9 +163,9 @@ public final class HintedHandoff implements Hints {
 
     /** Discards the hints for a node that has left. */
     public void forget(String node) {
-        Missed one = missed.remove(node);
-        if (one != null) {
-            one.queue.clear();
+        Target target = targets.remove(node);
+        if (target != null) {
+            target.queue.clear();
         }
     }
 
@@ -177,14 +177,14 @@ public final class HintedHandoff implements Hints {
      * @param copied the nodes that have just joined by a move, and so have copied the floor of their new ranges
      */
     public void dropReservedOfFormerReplicas(Ring before, Ring now, List<String> copied) {
-        for (Missed one : missed.values()) {
-            if (!one.isOwn() && !one.queue.isEmpty()) {
-                KeyRanges replicated = (copied.contains(one.node) ? now : before).rangesOf(one.node);
-                one.queue.all().stream()
+        for (Target target : targets.values()) {
+            if (!target.isOwn() && !target.queue.isEmpty()) {
+                KeyRanges replicated = (copied.contains(target.node) ? now : before).rangesOf(target.node);
+                target.queue.all().stream()
                         .filter(hint -> !replicated.contains(hint.key())
                                 && hint.versioned().isReserved())
                         .toList()
-                        .forEach(one::withdraw);
+                        .forEach(target::withdraw);
             }
         }
     }
@@ -196,17 +196,17 @@ public final class HintedHandoff implements Hints {
      * @return whether no delivery to such a peer can be in transit any more
      */
     public boolean withdrawFromFormerReplicas(String key, Ring ring) {
-        for (Missed one : missed.values()) {
-            Hint hint = one.queue.find(key);
-            if (hint != null && !one.isOwn() && !ring.replicas(key).nodes().contains(one.node)) {
-                one.withdraw(hint);
+        for (Target target : targets.values()) {
+            Hint hint = target.queue.find(key);
+            if (hint != null && !target.isOwn() && !ring.replicas(key).nodes().contains(target.node)) {
+                target.withdraw(hint);
             }
         }
         return !withdrawn.wasNotedWithin(key, settings.retention().underWayMillis());
     }
 
     /** The hints for one node, and their delivery. */
-    private final class Missed {
+    private final class Target {
         private final String node;
         private final HintQueue queue = new HintQueue();
 
@@ -214,18 +214,18 @@ public final class HintedHandoff implements Hints {
         private final Map<String, Hint> inFlight = new HashMap<>();
 
         /** The number of consecutive batches that need a retry, which determines the backoff. */
-        private int failedRounds;
+        private int failedBatches;
 
         /** True from scheduling a batch until it has ended, so that batches never overlap. */
         private boolean scheduled;
 
-        Missed(String node) {
+        Target(String node) {
             this.node = node;
         }
 
         void add(Record record) {
             Hint earlier = queue.find(record.key());
-            queue.put(Hint.of(earlier == null ? record : joined(earlier, record)));
+            queue.put(Hint.of(earlier == null ? record : merge(earlier, record)));
             while (isOverfull()) {
                 drop(queue.oldest());
             }
@@ -238,7 +238,7 @@ public final class HintedHandoff implements Hints {
 
         private boolean isOverfull() {
             return isOwn()
-                    ? queue.size() > Math.max(OWN_RECORDS, settings.maxHints())
+                    ? queue.size() > Math.max(MIN_OWN_HINTS, settings.maxHints())
                             || queue.bytes() > Math.max(BusyThresholds.MIN_BACKLOG_BYTES, settings.backlogBytes())
                     : queue.size() > settings.maxHints();
         }
@@ -297,7 +297,7 @@ public final class HintedHandoff implements Hints {
         private void schedule() {
             if (!scheduled && !queue.isEmpty()) {
                 scheduled = true;
-                ports.scheduler().after(backoff.delayMillis(failedRounds + 1), this::deliver);
+                ports.scheduler().after(backoff.delayMillis(failedBatches + 1), this::deliver);
             }
         }
 
@@ -309,13 +309,13 @@ public final class HintedHandoff implements Hints {
             removeExpired();
             if (!ports.replicas().isUp(node)) {
                 removeExpiredReserved();
-                roundEnded(false);
+                batchEnded(false);
                 return;
             }
             long until = ports.nanosIn(settings.peerTimeoutMillis());
             long now = ports.clock().wallMillis();
             List<Future<Void>> calls = new ArrayList<>();
-            for (Hint hint : round()) {
+            for (Hint hint : nextBatch()) {
                 if (isPurgeable(hint)) {
                     queue.remove(hint);
                     continue;
@@ -329,25 +329,27 @@ public final class HintedHandoff implements Hints {
                     continue;
                 }
                 inFlight.put(hint.key(), hint);
-                calls.add(ports.replicas().copy(node, record, until).compose(stored -> onDelivered(hint), failure -> onDeliveryFailed(hint, failure)));
+                calls.add(ports.replicas()
+                        .copy(node, record, until)
+                        .compose(stored -> onDelivered(hint), failure -> onDeliveryFailed(hint, failure)));
             }
-            Future.join(calls).onComplete(done -> roundEnded(done.succeeded()));
+            Future.join(calls).onComplete(done -> batchEnded(done.succeeded()));
         }
 
         /**
          * The hints to send next. Sending encodes them, so the batches of all nodes together take only half of the memory
          * limit, in case a whole zone returns at once.
          */
-        private List<Hint> round() {
-            List<Hint> round = new ArrayList<>();
-            long room = settings.backlogBytes() / 2 / Math.max(1, missed.size());
+        private List<Hint> nextBatch() {
+            List<Hint> batch = new ArrayList<>();
+            long room = settings.backlogBytes() / 2 / Math.max(1, targets.size());
             Iterator<Hint> oldest = queue.all().iterator();
-            while (round.size() < ROUND && room >= 0 && oldest.hasNext()) {
+            while (batch.size() < MAX_BATCH_HINTS && room >= 0 && oldest.hasNext()) {
                 Hint hint = oldest.next();
-                round.add(hint);
+                batch.add(hint);
                 room -= hint.bytes();
             }
-            return round;
+            return batch;
         }
 
         private Future<Void> onDelivered(Hint hint) {
@@ -371,7 +373,7 @@ public final class HintedHandoff implements Hints {
             if (hasValue(hint) && !ReplicaFailures.isFull(failure)) {
                 sent.note(hint.key());
             }
-            if (!ReplicaFailures.isForLater(failure)) {
+            if (!ReplicaFailures.needsHint(failure)) {
                 if (queue.remove(hint)) {
                     ports.listener().hintDropped(node);
                 }
@@ -384,9 +386,9 @@ public final class HintedHandoff implements Hints {
             return Future.failedFuture(failure);
         }
 
-        private void roundEnded(boolean allSettled) {
+        private void batchEnded(boolean succeeded) {
             scheduled = false;
-            failedRounds = allSettled ? 0 : failedRounds + 1;
+            failedBatches = succeeded ? 0 : failedBatches + 1;
             schedule();
         }
     }

@@ -34,7 +34,7 @@ public final class StorageHealth {
     private long sinceFullMillis;
 
     public void sample(WriteProgress now) {
-        boolean committed = now.settled() != last.settled();
+        boolean committed = now.resolvedSequence() != last.resolvedSequence();
         sinceSlowMillis += SAMPLE_MILLIS;
         if (committed && stalledMillis >= SLOW_MILLIS) {
             slowCommits = Math.min(COMMITS, slowCommits + 1);

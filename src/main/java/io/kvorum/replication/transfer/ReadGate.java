@@ -1,6 +1,5 @@
 package io.kvorum.replication.transfer;
 
-import java.util.Optional;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.replication.trust.Duty;
@@ -8,6 +7,7 @@ import io.kvorum.replication.trust.FileTrust;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Ring;
 import io.kvorum.ring.RingMembers;
+import java.util.Optional;
 
 /**
  * Keeps a node from serving reads of key ranges that it is still receiving. Its "not found" would otherwise count
@@ -138,7 +138,8 @@ public final class ReadGate {
         KeyRanges ranges = accepted;
         return ranges == KeyRanges.ALL || ranges.contains(key)
                 ? Optional.empty()
-                : Optional.of(new KvorumException(FailureCode.INVALID_REQUEST, "Node " + self + " is not a replica of this key"));
+                : Optional.of(new KvorumException(
+                        FailureCode.INVALID_REQUEST, "Node " + self + " is not a replica of this key"));
     }
 
     /** Whether this node is receiving all its keys, and has none of them yet. */
@@ -203,7 +204,8 @@ public final class ReadGate {
         if (now.held == null || now.held.contains(key)) {
             return Optional.empty();
         }
-        return Optional.of(new KvorumException(FailureCode.NOT_READY, "Node " + self + " is still receiving this key range"));
+        return Optional.of(
+                new KvorumException(FailureCode.NOT_READY, "Node " + self + " is still receiving this key range"));
     }
 
     /**

@@ -65,7 +65,7 @@ public final class PacedWalk {
          * Processes some records, and completes when it has done all that it can. Failed nodes are reported only
          * through {@code part}.
          */
-        Future<?> visit(List<Replicas.Held> records, Part part);
+        Future<?> visit(List<Replicas.DigestedRecord> records, Part part);
 
         /**
          * Reports nodes that failed repeatedly. The same records are then visited again, and the visit must do without
@@ -102,7 +102,8 @@ public final class PacedWalk {
     }
 
     /** Visits all the records concurrently, and completes when every visit has succeeded or failed. */
-    public static Future<?> each(List<Replicas.Held> records, Function<Replicas.Held, Future<Void>> visit) {
+    public static Future<?> each(
+            List<Replicas.DigestedRecord> records, Function<Replicas.DigestedRecord, Future<Void>> visit) {
         List<Future<Void>> all = new ArrayList<>(records.size());
         records.forEach(own -> all.add(visit.apply(own)));
         return Future.join(all);
@@ -118,7 +119,7 @@ public final class PacedWalk {
     /** Scans until the end, or until the scope closes. Yields false if some records could not be read. Never fails. */
     public Future<Boolean> run() {
         if (scope.isOpen()) {
-            goOn();
+            continueWalk();
         }
         return ended.future();
     }
@@ -128,7 +129,7 @@ public final class PacedWalk {
         return visited;
     }
 
-    private void goOn() {
+    private void continueWalk() {
         if (visitor.isDone()) {
             ended.complete(true);
         } else if (page == null) {
@@ -154,7 +155,7 @@ public final class PacedWalk {
                         lost -> ended.complete(false));
     }
 
-    private List<Replicas.Held> part() {
+    private List<Replicas.DigestedRecord> part() {
         int to = done;
         long bytes = 0;
         while (to < page.records().size() && to - done < atOnce && bytes < BYTES_AT_ONCE) {
@@ -163,7 +164,7 @@ public final class PacedWalk {
         return page.records().subList(done, to);
     }
 
-    private void visit(List<Replicas.Held> records) {
+    private void visit(List<Replicas.DigestedRecord> records) {
         long since = ports.clock().nanoTime();
         Part part = new Part();
         scope.guard(visitor.visit(records, part)).onComplete(outcome -> {
@@ -186,13 +187,13 @@ public final class PacedWalk {
                 visitor.giveUp(part.failed);
                 failedAttempts = 0;
             }
-            scope.after(LONGEST_REST_MILLIS, this::goOn);
+            scope.after(LONGEST_REST_MILLIS, this::continueWalk);
         });
     }
 
     private void restSince(long nanos, long bytes) {
         long worked = TimeUnit.NANOSECONDS.toMillis(ports.clock().nanoTime() - nanos);
         long rest = Math.min(LONGEST_REST_MILLIS, Math.max(1, RESTS * worked));
-        visitor.advanced(bytes).onSuccess(allowed -> scope.after(rest, this::goOn));
+        visitor.advanced(bytes).onSuccess(allowed -> scope.after(rest, this::continueWalk));
     }
 }

@@ -23,7 +23,7 @@ public interface RecordWalk {
      *
      * @param cursor requests the next page; null on the last page
      */
-    record Page(List<Replicas.Held> records, String cursor) {
+    record Page(List<Replicas.DigestedRecord> records, String cursor) {
         public Page {
             records = List.copyOf(records);
         }

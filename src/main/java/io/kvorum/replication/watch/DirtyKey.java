@@ -184,7 +184,7 @@ final class DirtyKey {
     /** The digest that this node announced, if a quorum's notices agree with it; otherwise null. */
     private RecordDigest agreedDigest(Quorum quorum) {
         RecordDigest own = announcedBy(context.settings().self());
-        return own != null && quorum.isMetBy(node -> own.equals(announcedBy(node))) ? own : null;
+        return own != null && quorum.isReachedBy(node -> own.equals(announcedBy(node))) ? own : null;
     }
 
     private RecordDigest announcedBy(String node) {
@@ -302,7 +302,7 @@ final class DirtyKey {
         }
 
         @Override
-        public void answered(String node, Record recordOrNull) {
+        public void responded(String node, Record recordOrNull) {
             Versioned state = recordOrNull == null ? Versioned.empty() : recordOrNull.versioned();
             silent.remove(node);
             if (!hasEnded) {
@@ -342,9 +342,9 @@ final class DirtyKey {
         }
 
         private void settle() {
-            List<Demand> met =
+            List<Demand> satisfied =
                     demands.stream().filter(demand -> demand.at() < began).toList();
-            demands.removeAll(met);
+            demands.removeAll(satisfied);
             dirtyFor.keySet().retainAll(dirtyForAll());
             for (Map.Entry<String, Heard> replica : new ArrayList<>(dirtyFor.entrySet())) {
                 Heard heard = replica.getValue();
@@ -354,7 +354,7 @@ final class DirtyKey {
             }
             early.forEach(this::judge);
             early.clear();
-            met.forEach(demand -> demand.expired().complete(held.expired));
+            satisfied.forEach(demand -> demand.expired().complete(held.expired));
         }
 
         /** Settles the key for a replica if including its state would not have changed the read's result. */

@@ -23,7 +23,7 @@ public interface WatchPorts {
      * This node's durable record of the key with its digest, if the record is small and the node has a reliable time.
      * Never fails.
      */
-    Future<Replicas.Look> look(String key);
+    Future<Replicas.Lookup> look(String key);
 
     /** Whether the member is down or suspected. Also pings it, so that a later call can tell. */
     boolean isSilent(String node);

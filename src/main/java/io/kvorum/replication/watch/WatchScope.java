@@ -28,7 +28,7 @@ record WatchScope(KeyFilter filter, Layout layout) {
         }
         String key = filter.prefix();
         return layout.quorum(key, QuorumSpec::monotonicR)
-                .isMetBy(node -> holding.getOrDefault(node, KeyRanges.NONE).contains(key));
+                .isReachedBy(node -> holding.getOrDefault(node, KeyRanges.NONE).contains(key));
     }
 
     /** How many replicas the watch needs, for error messages. */

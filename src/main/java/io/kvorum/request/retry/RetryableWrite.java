@@ -196,7 +196,7 @@ public final class RetryableWrite {
         }
         endAsApplied();
         HybridTimestamp before = new HybridTimestamp(later.timestamp().packed() - 1);
-        return WriteAnswer.replacedAtOnce(key, valueOrNull, attributes, before, later.quorumResult());
+        return WriteAnswer.superseded(key, valueOrNull, attributes, before, later.quorumResult());
     }
 
     private void endAsApplied() {

@@ -20,7 +20,7 @@ import org.rocksdb.Status;
  */
 final class RocksScan {
     /** The value of RocksDB's {@code max_skippable_internal_keys} that disables the limit. */
-    private static final int ANY_NUMBER = 0;
+    private static final int UNLIMITED = 0;
 
     private final Table.RowVisitor visitor;
     /** All rows before this key have been visited. */
@@ -29,7 +29,7 @@ final class RocksScan {
     /** False once the visitor has stopped the scan. */
     private boolean wantsMore = true;
 
-    private long markers;
+    private long skippedMarkers;
 
     RocksScan(byte[] from, Table.RowVisitor visitor) {
         this.position = from;
@@ -41,21 +41,21 @@ final class RocksScan {
      *
      * @return the key to continue from if the visitor stopped the scan; null if no rows remain
      */
-    byte[] until(RocksDB db, byte[] to) throws RocksDBException, IOException {
+    byte[] scanTo(RocksDB db, byte[] to) throws RocksDBException, IOException {
         while (wantsMore) {
             Optional<byte[]> stoppedAt = iterate(db, to, Table.RowVisitor.MARKERS_PER_REPORT);
             if (stoppedAt.isEmpty()) {
                 break;
             }
             byte[] marker = stoppedAt.get();
-            markers += Table.RowVisitor.MARKERS_PER_REPORT;
+            skippedMarkers += Table.RowVisitor.MARKERS_PER_REPORT;
             // RocksDB does not guarantee the key of an iterator that hit the limit. So that key only bounds a second
             // pass, which skips no row.
             if (Arrays.compareUnsigned(marker, position) <= 0 || Arrays.compareUnsigned(marker, to) >= 0) {
-                iterate(db, to, ANY_NUMBER);
+                iterate(db, to, UNLIMITED);
                 break;
             }
-            iterate(db, Table.after(marker), ANY_NUMBER);
+            iterate(db, Table.after(marker), UNLIMITED);
             if (wantsMore) {
                 position = Table.after(marker);
                 wantsMore = visitor.skipped(marker);
@@ -65,8 +65,8 @@ final class RocksScan {
     }
 
     /** The number of deletion markers skipped in long runs. */
-    long markers() {
-        return markers;
+    long skippedMarkers() {
+        return skippedMarkers;
     }
 
     /**
@@ -96,7 +96,7 @@ final class RocksScan {
                 iterator.status();
                 return Optional.empty();
             } catch (RocksDBException e) {
-                if (maxMarkers == ANY_NUMBER
+                if (maxMarkers == UNLIMITED
                         || e.getStatus() == null
                         || e.getStatus().getCode() != Status.Code.Incomplete) {
                     throw e;

@@ -285,8 +285,8 @@ final class RocksTable implements Table {
     @Override
     public byte[] scan(byte[] from, byte[] to, RowVisitor rows) throws IOException {
         RocksScan scan = new RocksScan(from, rows);
-        byte[] next = Arrays.compareUnsigned(from, to) >= 0 ? null : read(() -> scan.until(db, to));
-        compactionPause.scanned(scan.markers());
+        byte[] next = Arrays.compareUnsigned(from, to) >= 0 ? null : read(() -> scan.scanTo(db, to));
+        compactionPause.scanned(scan.skippedMarkers());
         return next;
     }
 

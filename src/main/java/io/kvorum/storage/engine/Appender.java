@@ -39,7 +39,7 @@ import java.util.function.Consumer;
 public final class Appender {
     private final StorageSettings settings;
     private final Wal wal;
-    private final HybridClock time;
+    private final HybridClock hybridClock;
     private final EngineState state;
     private final Store store;
     private final Minter minter;
@@ -52,12 +52,13 @@ public final class Appender {
      * that append is committed or dropped.
      */
     private final Map<String, Appended> pending = new HashMap<>();
+
     private Consumer<List<Record>> beforeCommit = records -> {};
 
-    Appender(StorageSettings settings, Wal wal, HybridClock time, WriteParts parts) {
+    Appender(StorageSettings settings, Wal wal, HybridClock hybridClock, WriteParts parts) {
         this.settings = settings;
         this.wal = wal;
-        this.time = time;
+        this.hybridClock = hybridClock;
         this.state = parts.state();
         this.store = parts.store();
         this.minter = parts.minter();
@@ -88,14 +89,14 @@ public final class Appender {
             Expiry expiryOrNull,
             Window window) {
         state.requireOpen();
-        return capacity.explainingRefusal(() -> {
+        return capacity.withRefusalDetails(() -> {
             capacity.requireDiskSpace(() -> valueOrNull != null);
-            Record held = newest(key);
-            Versioned before = held == null ? Versioned.empty() : held.versioned();
+            Record current = newest(key);
+            Versioned before = current == null ? Versioned.empty() : current.versioned();
             limits.requireUnreserved(before);
             if (window.isExact() && before.maxTimestamp().compareTo(window.from()) >= 0) {
                 // A later write has arrived since the coordinator chose the timestamp, and has replaced this one.
-                return asItIs(pending.get(key), held);
+                return unchanged(pending.get(key), current);
             }
             HybridTimestamp floor = HybridTimestamp.ZERO;
             VectorClock covered = null;
@@ -105,15 +106,17 @@ public final class Appender {
                 limits.requireNoSkew("The context token's timestamp", floor, before);
                 minter.renewIfForgotten(covered);
             }
-            time.observe(window.from());
+            hybridClock.observe(window.from());
             floor = floor.max(window.from());
-            HybridTimestamp timestamp = window.isExact() ? window.from() : time.tick(floor.max(before.maxTimestamp()));
+            HybridTimestamp timestamp =
+                    window.isExact() ? window.from() : hybridClock.tick(floor.max(before.maxTimestamp()));
             window.requireOpenAt(timestamp);
             Dot dot = minter.mint();
-            Attributes beside = expiryOrNull == null ? attributes : expiryOrNull.beside(attributes, time.millis());
-            Versioned after = before.write(dot, timestamp, covered, valueOrNull, beside, settings.policy());
-            limits.requireFewSiblings(key, before, after);
-            return append(Record.of(key, after), held);
+            Attributes withExpiry =
+                    expiryOrNull == null ? attributes : expiryOrNull.beside(attributes, hybridClock.millis());
+            Versioned after = before.write(dot, timestamp, covered, valueOrNull, withExpiry, settings.policy());
+            limits.requireSiblingLimit(key, before, after);
+            return append(Record.of(key, after), current);
         });
     }
 
@@ -125,34 +128,34 @@ public final class Appender {
      * that is so old that tombstones of the same age may soon be purged. A value that has been replaced meanwhile stays
      * replaced, as if this change had come just before.
      *
-     * @param repeated the dot of the write that created the value
+     * @param rewrittenDot the dot of the write that created the value
      * @param context the context that was read with the value
      */
     public Appended changeExpiry(
-            String key, Value value, Attributes attributes, Dot repeated, ContextToken context, Expiry expiry) {
+            String key, Value value, Attributes attributes, Dot rewrittenDot, ContextToken context, Expiry expiry) {
         state.requireOpen();
-        return capacity.explainingRefusal(() -> {
+        return capacity.withRefusalDetails(() -> {
             capacity.requireDiskSpace(() -> true);
-            Record held = newest(key);
-            Versioned before = held == null ? Versioned.empty() : held.versioned();
+            Record current = newest(key);
+            Versioned before = current == null ? Versioned.empty() : current.versioned();
             limits.requireUnreserved(before);
-            if (before.hasReplaced(repeated)) {
-                return asItIs(pending.get(key), held);
+            if (before.hasReplaced(rewrittenDot)) {
+                return unchanged(pending.get(key), current);
             }
             limits.requireNoSkew("The value's timestamp", context.timestamp(), before);
             minter.renewIfForgotten(context.clock());
             HybridTimestamp recent =
-                    HybridTimestamp.ofMillis(Math.max(0, time.millis() - 2 * settings.maxSkewMillis()));
+                    HybridTimestamp.ofMillis(Math.max(0, hybridClock.millis() - 2 * settings.maxSkewMillis()));
             boolean sameTimestamp = context.timestamp().compareTo(recent) >= 0;
             Versioned after = before.write(
                     minter.mint(),
                     sameTimestamp ? context.timestamp() : recent,
                     context.clock(),
                     value,
-                    expiry.beside(attributes.afterChange(sameTimestamp), time.millis()),
+                    expiry.beside(attributes.afterExpiryChange(sameTimestamp), hybridClock.millis()),
                     settings.policy());
-            limits.requireFewSiblings(key, before, after);
-            return append(Record.of(key, after), held);
+            limits.requireSiblingLimit(key, before, after);
+            return append(Record.of(key, after), current);
         });
     }
 
@@ -167,7 +170,7 @@ public final class Appender {
      */
     public Appended merge(Record incoming) {
         state.requireOpen();
-        return capacity.explainingRefusal(() -> reconcile(incoming, false));
+        return capacity.withRefusalDetails(() -> reconcile(incoming, false));
     }
 
     /**
@@ -187,10 +190,10 @@ public final class Appender {
      * @param received true for {@link #receive}, which skips the checks of clock skew and Paxos promises
      */
     private Appended reconcile(Record incoming, boolean received) {
-        limits.requireKnownForm(incoming);
-        Appended waiting = pending.get(incoming.key());
-        Record held = waiting != null ? waiting.record() : store.get(incoming.key());
-        Versioned before = held == null ? Versioned.empty() : held.versioned();
+        limits.requireSupportedFormat(incoming);
+        Appended pendingAppend = pending.get(incoming.key());
+        Record current = pendingAppend != null ? pendingAppend.record() : store.get(incoming.key());
+        Versioned before = current == null ? Versioned.empty() : current.versioned();
         HybridTimestamp timestamp = incoming.versioned().latest();
         if (!received) {
             limits.requireNoSkewOfMember("The record's timestamp", timestamp, before);
@@ -201,42 +204,43 @@ public final class Appender {
             throw RecordLimits.belowFloor(promiseFloor.millis());
         }
         minter.renewIfForgotten(incoming.versioned().context());
-        time.observe(timestamp);
+        hybridClock.observe(timestamp);
         if (received || !limits.isReserved(before)) {
-            return keep(incoming, before.merge(incoming.versioned(), settings.policy()), waiting, held);
+            return appendIfChanged(
+                    incoming, before.merge(incoming.versioned(), settings.policy()), pendingAppend, current);
         }
         Versioned after = Acceptor.afterCopy(before, incoming.versioned());
-        Appended kept = keep(incoming, after, waiting, held);
+        Appended result = appendIfChanged(incoming, after, pendingAppend, current);
         if (!Acceptor.acknowledges(after, incoming.versioned())) {
             throw RecordLimits.reserved();
         }
-        return kept;
+        return result;
     }
 
     /** Appends the merged state unless the key already has it. Reuses the incoming record's encoding if possible. */
-    private Appended keep(Record incoming, Versioned merged, Appended waiting, Record held) {
-        Versioned before = held == null ? Versioned.empty() : held.versioned();
+    private Appended appendIfChanged(Record incoming, Versioned merged, Appended pendingAppend, Record current) {
+        Versioned before = current == null ? Versioned.empty() : current.versioned();
         if (merged.equals(before)) {
-            return asItIs(waiting, held != null ? held : incoming);
+            return unchanged(pendingAppend, current != null ? current : incoming);
         }
         capacity.requireDiskSpace(() -> RecordLimits.addsValue(before, merged));
-        return append(merged.equals(incoming.versioned()) ? incoming : Record.of(incoming.key(), merged), held);
+        return append(merged.equals(incoming.versioned()) ? incoming : Record.of(incoming.key(), merged), current);
     }
 
     /** The result of a write that changes nothing. The caller must still wait for the key's pending append, if any. */
-    private static Appended asItIs(Appended waiting, Record held) {
-        return waiting != null ? waiting : new Appended(held, 0);
+    private static Appended unchanged(Appended pendingAppend, Record current) {
+        return pendingAppend != null ? pendingAppend : new Appended(current, 0);
     }
 
     /** The key's newest record, whether pending or committed; null if the key is unknown. */
     Record newest(String key) {
-        Appended waiting = pending.get(key);
-        return waiting != null ? waiting.record() : store.get(key);
+        Appended pendingAppend = pending.get(key);
+        return pendingAppend != null ? pendingAppend.record() : store.get(key);
     }
 
     /** Appends a key's next record to the log, or throws if the store has no capacity for it. */
-    Appended append(Record record, Record heldOrNull) {
-        Appended appended = new Appended(record, wal.append(record, capacity.admit(record, heldOrNull)));
+    Appended append(Record record, Record currentOrNull) {
+        Appended appended = new Appended(record, wal.append(record, capacity.admit(record, currentOrNull)));
         pending.put(record.key(), appended);
         wal.flushSoon();
         return appended;
@@ -278,8 +282,8 @@ public final class Appender {
         long sequence = batch.firstSequence();
         for (Record record : batch.records()) {
 
-            Appended waiting = pending.get(record.key());
-            if (waiting != null && waiting.sequence() == sequence) {
+            Appended pendingAppend = pending.get(record.key());
+            if (pendingAppend != null && pendingAppend.sequence() == sequence) {
                 pending.remove(record.key());
             }
             sequence++;

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  */
 public final class Capacity {
     /** Capacity is low when the records could not grow by their size divided by this number. */
-    private static final int HEADROOM_PART = 4;
+    private static final int HEADROOM_DIVISOR = 4;
 
     private final StorageSettings settings;
     private final Store store;
@@ -95,8 +95,8 @@ public final class Capacity {
         if (tombstones() == 0) {
             return List.of();
         }
-        if (freeRecordMemory() < recordMemory() / HEADROOM_PART
-                || guards.space().lacksRoomFor(store.bytes() / HEADROOM_PART)) {
+        if (freeRecordMemory() < recordMemory() / HEADROOM_DIVISOR
+                || guards.space().lacksRoomFor(store.bytes() / HEADROOM_DIVISOR)) {
             return List.of("");
         }
         return guards.quotas().inForce().usage().stream()
@@ -107,7 +107,7 @@ public final class Capacity {
 
     private static boolean isNearlyFull(QuotaUsage usage) {
         long used = usage.usedBytes();
-        return used > 0 && (usage.isFull() || usage.limitBytes() - used < used / HEADROOM_PART);
+        return used > 0 && (usage.isFull() || usage.limitBytes() - used < used / HEADROOM_DIVISOR);
     }
 
     private int tombstones() {
@@ -118,7 +118,7 @@ public final class Capacity {
      * Runs a write. If the write fails for lack of capacity while members are down, the failure names them. The
      * storage does not know which of its tombstones they hold back.
      */
-    <T> T explainingRefusal(Supplier<T> append) {
+    <T> T withRefusalDetails(Supplier<T> append) {
         try {
             return append.get();
         } catch (KvorumException e) {
@@ -171,7 +171,7 @@ public final class Capacity {
     public WriteProgress writeProgress() {
         return new WriteProgress(
                 wal.pendingMemory() > 0,
-                wal.settledSequence(),
+                wal.resolvedSequence(),
                 guards.space().isFull(),
                 memory.claimedMemory() >= guards.memoryLimit().bytes());
     }

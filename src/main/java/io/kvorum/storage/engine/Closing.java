@@ -40,7 +40,7 @@ final class Closing {
     }
 
     /** Makes everything durable and closes the log. The clean shutdown marker is written last. */
-    void cleanly(Identity identity, CleanMarker marker) {
+    void closeCleanly(Identity identity, CleanMarker marker) {
         background.run(
                 () -> {
                     writer.finish();
@@ -54,7 +54,7 @@ final class Closing {
     }
 
     /** Closes the log after a fatal failure, without writing anything. */
-    void after(Throwable fatal) {
+    void closeAfterFailure(Throwable fatal) {
         background.run(
                 () -> {
                     writer.close();
@@ -67,8 +67,8 @@ final class Closing {
     private void end(Throwable cause) {
         ended = true;
         outcome = cause;
-        List<Consumer<Throwable>> told = List.copyOf(waiting);
+        List<Consumer<Throwable>> callbacks = List.copyOf(waiting);
         waiting.clear();
-        told.forEach(done -> done.accept(cause));
+        callbacks.forEach(done -> done.accept(cause));
     }
 }

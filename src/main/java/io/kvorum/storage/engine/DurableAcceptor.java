@@ -44,7 +44,7 @@ public final class DurableAcceptor {
      */
     public PendingVote vote(PaxosMessage message, long wallMillis) {
         state.requireOpen();
-        return capacity.explainingRefusal(() -> decide(message, wallMillis));
+        return capacity.withRefusalDetails(() -> decide(message, wallMillis));
     }
 
     private PendingVote decide(PaxosMessage message, long wallMillis) {
@@ -66,7 +66,7 @@ public final class DurableAcceptor {
                         && after.equals(proposal.record().versioned())
                 ? proposal.record()
                 : Record.of(message.key(), after);
-        limits.requireKnownForm(record);
+        limits.requireSupportedFormat(record);
         // A ballot must be able to exceed the floor, even if the floor dates from a time when all clocks were wrong.
         if (after.promised().millis() > acceptor.floorMillis() + 1) {
             limits.requireNoSkewOfMember("The Paxos round's timestamp", after.promised(), before);

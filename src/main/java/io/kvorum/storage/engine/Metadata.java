@@ -156,7 +156,7 @@ public final class Metadata {
         if (to <= identity.level()) {
             done.accept(null);
         } else {
-            wal.raise(
+            wal.raiseLevel(
                     to,
                     () -> raiseIdentity(to, done),
                     cause -> done.accept(SmallFiles.notWritten("The next write-ahead log segment", cause)));

@@ -37,7 +37,7 @@ final class Minter {
         return new Dot(actor, ++counter);
     }
 
-    void renew() {
+    void renewActor() {
         actor = Identity.freshActor(nodeId, entropy);
         counter = 0;
     }
@@ -48,7 +48,7 @@ final class Minter {
      */
     void renewIfForgotten(VectorClock seen) {
         if (seen.get(actor) > counter) {
-            renew();
+            renewActor();
             listener.notice("The data directory may have been restored from an older copy: it is missing one of this"
                     + " node's earlier writes, which other nodes have seen. No action is needed");
         }

@@ -29,7 +29,7 @@ final class RecordLimits {
     private final StorageSettings settings;
     private final StorageListener listener;
     private final Clock clock;
-    private final HybridClock time;
+    private final HybridClock hybridClock;
     private final Metadata metadata;
     private final MemoryLimit memoryLimit;
     private final MemoryReserve reserve;
@@ -38,14 +38,14 @@ final class RecordLimits {
             StorageSettings settings,
             StorageListener listener,
             Clock clock,
-            HybridClock time,
+            HybridClock hybridClock,
             Metadata metadata,
             MemoryLimit memoryLimit,
             MemoryReserve reserve) {
         this.settings = settings;
         this.listener = listener;
         this.clock = clock;
-        this.time = time;
+        this.hybridClock = hybridClock;
         this.metadata = metadata;
         this.memoryLimit = memoryLimit;
         this.reserve = reserve;
@@ -60,7 +60,7 @@ final class RecordLimits {
         if (timestamp.millis() <= held.latest().millis() + 1) {
             return;
         }
-        long ahead = time.aheadMillis(timestamp);
+        long ahead = hybridClock.aheadMillis(timestamp);
         if (ahead > settings.maxSkewMillis()) {
             listener.skewRefused();
             throw new KvorumException(
@@ -79,7 +79,7 @@ final class RecordLimits {
      * arrives.
      */
     void requireNoSkewOfMember(String what, HybridTimestamp timestamp, Versioned held) {
-        if (time.aheadMillis(timestamp) > settings.maxSkewMillis() && !clock.allMembersAgree()) {
+        if (hybridClock.aheadMillis(timestamp) > settings.maxSkewMillis() && !clock.allMembersAgree()) {
             requireNoSkew(what, timestamp, held);
         }
     }
@@ -89,7 +89,7 @@ final class RecordLimits {
      * these files would mistake the line for damage. The level is raised as soon as this node learns that the other
      * members use such formats.
      */
-    void requireKnownForm(Record record) {
+    void requireSupportedFormat(Record record) {
         int needed = record.versioned().level().number();
         if (needed > metadata.level()) {
             throw new KvorumException(
@@ -128,7 +128,7 @@ final class RecordLimits {
      * Throws TOO_MANY_SIBLINGS if a write raises the number of siblings above the limit. A write that replaces a
      * sibling always passes.
      */
-    void requireFewSiblings(String key, Versioned before, Versioned after) {
+    void requireSiblingLimit(String key, Versioned before, Versioned after) {
         int count = after.siblings().size();
         if (settings.policy() == ConflictPolicy.SIBLINGS
                 && count > settings.maxSiblings()
@@ -147,13 +147,13 @@ final class RecordLimits {
      *
      * @param heldOrNull the record that is being replaced
      * @param heldBack the memory that becomes free only after the next snapshot, see {@link Snapshots#memoryHeldBack}
-     * @param waiting the memory used by the records that are waiting for the disk
+     * @param pendingBytes the memory used by the records that are waiting for the disk
      * @return the memory that this record will use while it waits for the disk
      */
-    long requireRoom(Record record, Record heldOrNull, RecordMemory store, long heldBack, long waiting) {
+    long requireRoom(Record record, Record heldOrNull, RecordMemory store, long heldBack, long pendingBytes) {
         requireLength(record);
         requireMemory(record, heldOrNull, store, heldBack);
-        return requireQueue(record, waiting, Math.max(store.claimedMemory(), store.heapMemory()));
+        return requireQueueCapacity(record, pendingBytes, Math.max(store.claimedMemory(), store.heapMemory()));
     }
 
     /**
@@ -162,13 +162,13 @@ final class RecordLimits {
      * key; deleting an unknown key would add a record. {@link MemoryReserve} has the exceptions.
      */
     private void requireMemory(Record record, Record heldOrNull, RecordMemory store, long heldBack) {
-        long taken = store.claimedMemory();
+        long usedBytes = store.claimedMemory();
         long limit = memoryLimit.bytes();
-        if (taken + heldBack < limit) {
+        if (usedBytes + heldBack < limit) {
             reserve.refill();
             return;
         }
-        if ((heldOrNull != null && mayReplace(record, heldOrNull, taken))
+        if ((heldOrNull != null && mayReplace(record, heldOrNull, usedBytes))
                 || reserve.admit(record)
                 || (memoryLimit.isLowered() && reserve.admitDelete(record))) {
             return;
@@ -198,8 +198,8 @@ final class RecordLimits {
      * Whether a replacement may proceed although memory is full. A record with values of the same length can still
      * grow, by another actor or an expiry, and millions of such records add up.
      */
-    private boolean mayReplace(Record record, Record held, long taken) {
-        long excess = taken - settings.memory().heapShareBytes();
+    private boolean mayReplace(Record record, Record held, long usedBytes) {
+        long excess = usedBytes - settings.memory().heapShareBytes();
         long growth = valueBytes(record) - valueBytes(held);
         boolean fits = excess < settings.memory().excessBytes() || record.line().length <= held.line().length;
         return growth < 0 || (growth == 0 && fits);
@@ -209,18 +209,18 @@ final class RecordLimits {
      * Throws OVERLOADED if the pending writes have used up their memory, because writes keep arriving while a disk
      * hangs.
      */
-    private long requireQueue(Record record, long waiting, long taken) {
+    private long requireQueueCapacity(Record record, long pendingBytes, long usedBytes) {
         MemorySettings memory = settings.memory();
-        long more = COPIES * memory.heapBytes(record.line().length) + WRITE_BYTES;
-        long limit = Math.max(memory.queueBytes(), memoryLimit.bytes() - taken);
-        if (waiting > 0 && waiting + more > limit) {
+        long writeBytes = COPIES * memory.heapBytes(record.line().length) + WRITE_BYTES;
+        long limit = Math.max(memory.queueBytes(), memoryLimit.bytes() - usedBytes);
+        if (pendingBytes > 0 && pendingBytes + writeBytes > limit) {
             throw new KvorumException(
                     FailureCode.OVERLOADED,
-                    "The write queue is full because the disk is hung or too slow. Queued writes use " + waiting
+                    "The write queue is full because the disk is hung or too slow. Queued writes use " + pendingBytes
                             + " of the " + limit + " bytes allowed",
-                    Map.of("waitingBytes", waiting, "limitBytes", limit));
+                    Map.of("waitingBytes", pendingBytes, "limitBytes", limit));
         }
-        return more;
+        return writeBytes;
     }
 
     /**

@@ -234,7 +234,7 @@ public final class Snapshots {
             begin(done, failed);
             return;
         }
-        wal.leaveSegment(
+        wal.forceRotate(
                 () -> {
                     isDamaged = true;
                     begin(done, failed);

@@ -47,7 +47,7 @@ public final class StorageEngine {
     private final Store store;
     private final Wal wal;
     private final Minter minter;
-    private final HybridClock time;
+    private final HybridClock hybridClock;
     private final SpaceGuard space;
     /** Null if the records are in memory. */
     private final TableGuard table;
@@ -75,8 +75,8 @@ public final class StorageEngine {
                 new SpaceGuard(ports.disk(), ports.background(), ports.scheduler(), reserve, recovered.usableBytes());
         this.wal = new Wal(ports.background(), ports.scheduler(), settings, writer, space::sampled, new WalOwner());
         this.minter = new Minter(settings.nodeId(), ports.entropy(), listener, recovered);
-        this.time = new HybridClock(ports.clock()::wallMillis, settings.maxSkewMillis());
-        time.observe(recovered.maxTimestamp());
+        this.hybridClock = new HybridClock(ports.clock()::wallMillis, settings.maxSkewMillis());
+        hybridClock.observe(recovered.maxTimestamp());
         this.lists = new Lists(ports.scheduler());
         this.metadata = new Metadata(ports, settings.build(), listener, recovered, state, wal, space, table);
         this.closing = new Closing(ports.disk(), ports.background(), writer);
@@ -91,14 +91,14 @@ public final class StorageEngine {
                 settings,
                 listener,
                 ports.clock(),
-                time,
+                hybridClock,
                 metadata,
                 memoryLimit,
                 new MemoryReserve(settings.memory().recordBytes(), store));
         this.capacity = new Capacity(
                 settings, store, wal, new Capacity.Guards(limits, memoryLimit, space, table, snapshots, quotas));
         WriteParts parts = new WriteParts(state, store, minter, limits, capacity, metadata.promiseFloor());
-        this.appender = new Appender(settings, wal, time, parts);
+        this.appender = new Appender(settings, wal, hybridClock, parts);
         this.acceptor = new DurableAcceptor(parts, appender);
         if (table != null) {
             table.start();
@@ -211,12 +211,12 @@ public final class StorageEngine {
      * remember.
      */
     public void renewActor() {
-        minter.renew();
+        minter.renewActor();
     }
 
     /** The time on the store's hybrid clock, in milliseconds since 1970. */
     public long nowMillis() {
-        return time.millis();
+        return hybridClock.millis();
     }
 
     /** The number of the last group commit, or 0 before the first. */
@@ -256,23 +256,23 @@ public final class StorageEngine {
     private void closeFiles() {
         wal.stop();
         if (state.fatal() != null) {
-            closing.after(state.fatal());
+            closing.closeAfterFailure(state.fatal());
             return;
         }
         String actor = minter.actor();
-        closing.cleanly(
+        closing.closeCleanly(
                 metadata.identity().withActor(actor), new CleanMarker(actor, minter.counter(), wal.lastCommit()));
     }
 
     /** Passes the outcome of each group commit on to the parts of the engine. */
     private final class WalOwner implements Wal.Owner {
         @Override
-        public void committed(Batch batch, SegmentWriter.Landed landed) {
+        public void committed(Batch batch, SegmentWriter.Written written) {
             appender.committed(batch);
-            space.landed(landed.usableBytes());
-            snapshots.logged(landed.bytes());
+            space.batchWritten(written.usableBytes());
+            snapshots.logged(written.bytes());
             snapshots.storeChanged();
-            listener.batchCommitted(batch.records().size(), landed.bytes(), landed.fsyncNanos());
+            listener.batchCommitted(batch.records().size(), written.bytes(), written.fsyncNanos());
         }
 
         @Override
@@ -280,7 +280,7 @@ public final class StorageEngine {
             appender.dropPending();
             // Peers may hold the dots that were just dropped. Under the same actor, the next context written here would
             // cover those dots, and a merge would treat their values as overwritten.
-            minter.renew();
+            minter.renewActor();
             space.full();
             listener.notice(cause.getMessage() + ". The node will reject writes until space is freed");
         }

@@ -4,8 +4,8 @@ package io.kvorum.storage.engine;
  * A sample that shows whether a store's writes are reaching the disk.
  *
  * @param pending whether any write is waiting for the disk
- * @param settled a number that changes with each group commit
+ * @param resolvedSequence a number that changes with each group commit
  */
-public record WriteProgress(boolean pending, long settled, boolean diskFull, boolean memoryFull) {
+public record WriteProgress(boolean pending, long resolvedSequence, boolean diskFull, boolean memoryFull) {
     public static final WriteProgress IDLE = new WriteProgress(false, 0, false, false);
 }

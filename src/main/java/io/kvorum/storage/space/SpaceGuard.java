@@ -109,12 +109,12 @@ public final class SpaceGuard {
     /**
      * Notes that a batch has been written.
      *
-     * @param usable the free space now, or {@link SegmentWriter.Landed#NOT_SAMPLED} if it was not sampled because the
+     * @param usable the free space now, or {@link SegmentWriter.Written#NOT_SAMPLED} if it was not sampled because the
      *     batch allocated none
      */
-    public void landed(long usable) {
+    public void batchWritten(long usable) {
         nextPauseMillis = RESAMPLE_MILLIS;
-        if (usable == SegmentWriter.Landed.NOT_SAMPLED) {
+        if (usable == SegmentWriter.Written.NOT_SAMPLED) {
             resampleLater();
         } else {
             sampled(usable);

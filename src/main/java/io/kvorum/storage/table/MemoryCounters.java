@@ -18,7 +18,7 @@ final class MemoryCounters implements KeyTable.Observer {
     /** The number of records after which a scan yields the thread, which is about a millisecond of work. */
     private static final int RECORDS_PER_SLICE = 4_096;
 
-    private final ToLongFunction<Packed> memory;
+    private final ToLongFunction<Packed> sizeOf;
     private Scan[] scans = {};
 
     /** One prefix's counter, and the progress of its initial scan. */
@@ -39,14 +39,14 @@ final class MemoryCounters implements KeyTable.Observer {
     /**
      * Starts without counters.
      *
-     * @param memory gives the bytes that a record counts against the store's memory limit
+     * @param sizeOf gives the bytes that a record counts against the store's memory limit
      */
-    MemoryCounters(ToLongFunction<Packed> memory) {
-        this.memory = memory;
+    MemoryCounters(ToLongFunction<Packed> sizeOf) {
+        this.sizeOf = sizeOf;
     }
 
     /** Replaces the tracked prefixes, and returns their counters in order. A known prefix keeps its counter. */
-    List<PrefixCounter> set(List<String> prefixes) {
+    List<PrefixCounter> setPrefixes(List<String> prefixes) {
         Map<String, Scan> known = Arrays.stream(scans).collect(Collectors.toMap(scan -> scan.prefix, scan -> scan));
         scans = prefixes.stream()
                 .map(prefix -> known.computeIfAbsent(prefix, Scan::new))
@@ -59,7 +59,7 @@ final class MemoryCounters implements KeyTable.Observer {
         int part =
                 Arrays.stream(scans).mapToInt(scan -> scan.countedParts).min().orElse(KeyTable.PARTS);
         for (int seen = 0; part < KeyTable.PARTS && seen < RECORDS_PER_SLICE; part++) {
-            seen += count(table, part);
+            seen += countPart(table, part);
         }
         return part < KeyTable.PARTS;
     }
@@ -67,7 +67,7 @@ final class MemoryCounters implements KeyTable.Observer {
     /**
      * Counts one part, in a single pass for all scans that have reached it. Returns the number of records in the part.
      */
-    private int count(KeyTable table, int part) {
+    private int countPart(KeyTable table, int part) {
         int records = table.forEach(part, record -> {
             for (Scan scan : scans) {
                 if (scan.countedParts == part && record.hasPrefix(scan.utf8)) {
@@ -98,7 +98,7 @@ final class MemoryCounters implements KeyTable.Observer {
 
     private void add(PrefixCounter counter, Packed recordOrNull, int sign) {
         if (recordOrNull != null) {
-            long bytes = sign * memory.applyAsLong(recordOrNull);
+            long bytes = sign * sizeOf.applyAsLong(recordOrNull);
             counter.add(bytes);
             if (recordOrNull.length() > Slabs.LARGE) {
                 counter.addLarge(bytes);

@@ -210,7 +210,7 @@ public final class MemoryStore implements Store, RecordMemory {
 
     @Override
     public List<PrefixCounter> countPrefixes(List<String> prefixes) {
-        return counters.set(prefixes);
+        return counters.setPrefixes(prefixes);
     }
 
     @Override

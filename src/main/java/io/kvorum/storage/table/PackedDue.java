@@ -58,7 +58,7 @@ final class PackedDue {
             }
         }
         int attributes = in.skipKeyAttributes();
-        return Attributes.sayPromised(record.bytes(), in.at() - attributes, in.at()) == ofReservedKey
+        return Attributes.hasPromise(record.bytes(), in.at() - attributes, in.at()) == ofReservedKey
                 ? first
                 : Expiry.NEVER_MILLIS;
     }

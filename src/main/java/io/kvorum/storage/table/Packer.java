@@ -233,7 +233,7 @@ public final class Packer {
         int from = in.at() - length;
         // Paxos rounds can write one dot with several timestamps, so timestamps count for reserved keys. All other keys
         // keep the hash that older builds compute.
-        hash += Attributes.sayPromised(packed.bytes(), from, in.at()) ? timestamps : 0;
+        hash += Attributes.hasPromise(packed.bytes(), from, in.at()) ? timestamps : 0;
         return XXH3.hashLongToLong(hash ^ XXH3.hashBytesToLong(packed.bytes(), from, length));
     }
 

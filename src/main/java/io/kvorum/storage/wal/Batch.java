@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 public final class Batch {
     /** The sequence number of the first record. The others follow without gaps. */
     private final long firstSequence;
+
     private final List<Record> records = new ArrayList<>();
     private final List<Waiter> waiters = new ArrayList<>();
     private long bytes;

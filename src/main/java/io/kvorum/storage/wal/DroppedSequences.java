@@ -17,21 +17,21 @@ final class DroppedSequences {
     private final Deque<Range> ranges = new ArrayDeque<>();
 
     /** The end of the last range that was evicted, or 0. Outcomes up to here are unknown. */
-    private long forgottenUpTo;
+    private long evictedUpTo;
 
-    private record Range(long first, long last, RuntimeException why) {}
+    private record Range(long first, long last, RuntimeException failure) {}
 
     /** Adds a failed range, which must come after all earlier ranges. */
-    void add(long first, long last, RuntimeException why) {
-        ranges.addLast(new Range(first, last, why));
+    void add(long first, long last, RuntimeException failure) {
+        ranges.addLast(new Range(first, last, failure));
         if (ranges.size() > MAX_RANGES) {
-            forgottenUpTo = ranges.removeFirst().last();
+            evictedUpTo = ranges.removeFirst().last();
         }
     }
 
     /** Returns why the append with this sequence number failed, if it did. */
     Optional<RuntimeException> failureOf(long sequence) {
-        if (sequence <= forgottenUpTo) {
+        if (sequence <= evictedUpTo) {
             return Optional.of(new KvorumException(
                     FailureCode.OUTCOME_UNKNOWN,
                     "The write may or may not have been applied. The node no longer remembers the outcome because"
@@ -39,7 +39,7 @@ final class DroppedSequences {
         }
         for (Range range : ranges) {
             if (range.first() <= sequence && sequence <= range.last()) {
-                return Optional.of(range.why());
+                return Optional.of(range.failure());
             }
         }
         return Optional.empty();

@@ -59,10 +59,10 @@ public final class SegmentWriter {
 
     /** The file position of the next batch. Invariant: {@code offset <= fileEnd}, with only empty lines in between. */
     private long offset;
-    /** The end of the preallocated space on disk. The event loop reads it while {@link #makeSpace} advances it. */
+    /** The end of the preallocated space on disk. The event loop reads it while {@link #preallocate} advances it. */
     private volatile long fileEnd;
     /** The file length at which the writer switches to the next segment. */
-    private long fullAt;
+    private long rotationOffset;
 
     /**
      * The average batch size. It keeps an occasional small batch in a bulk load from preallocating space that large
@@ -80,7 +80,7 @@ public final class SegmentWriter {
     private boolean hasBatches;
 
     /** The error that left the disk in an unknown state, if there has been one. It is never cleared. */
-    private volatile Throwable broken;
+    private volatile Throwable fatalError;
 
     /** An operation on the log's files. */
     private interface Work<T> {
@@ -96,7 +96,7 @@ public final class SegmentWriter {
      * @param usableBytes the free disk space, {@link Long#MAX_VALUE} if unknown, or {@link #NOT_SAMPLED} if the batch
      *     used only preallocated space
      */
-    public record Landed(long bytes, long fsyncNanos, boolean synced, long usableBytes) {
+    public record Written(long bytes, long fsyncNanos, boolean synced, long usableBytes) {
         public static final long NOT_SAMPLED = -1;
     }
 
@@ -105,7 +105,7 @@ public final class SegmentWriter {
         this.clock = clock;
         this.settings = settings;
         this.level = level;
-        this.fullAt = settings.segmentBytes();
+        this.rotationOffset = settings.segmentBytes();
         this.lastCommit = lastCommit;
         this.syncedCommit = lastCommit;
         this.emptyLines = new EmptyLines(clock);
@@ -120,7 +120,7 @@ public final class SegmentWriter {
             Disk disk, Clock clock, StorageSettings settings, int level, long segment, long lastCommit)
             throws IOException {
         SegmentWriter writer = new SegmentWriter(disk, clock, settings, level, lastCommit);
-        writer.begin(segment);
+        writer.createSegment(segment);
         return writer;
     }
 
@@ -149,24 +149,25 @@ public final class SegmentWriter {
         return writer;
     }
 
-    private <T> T unlessBroken(Work<T> work) throws IOException {
-        if (broken != null) {
+    private <T> T unlessFailed(Work<T> work) throws IOException {
+        if (fatalError != null) {
             throw new IOException(
-                    "The write-ahead log is unusable because of an earlier error. " + broken.getMessage(), broken);
+                    "The write-ahead log is unusable because of an earlier error. " + fatalError.getMessage(),
+                    fatalError);
         }
         try {
             return work.run();
         } catch (DiskFullException | NotOpenedException e) {
             throw e;
         } catch (IOException | RuntimeException | Error e) {
-            broken = e;
+            fatalError = e;
             throw e;
         }
     }
 
     /** Writes one batch as the next commit, and syncs it if the fsync policy requires. */
-    Landed append(List<byte[]> lines) throws IOException {
-        return unlessBroken(() -> write(lines));
+    Written append(List<byte[]> lines) throws IOException {
+        return unlessFailed(() -> write(lines));
     }
 
     /**
@@ -177,11 +178,11 @@ public final class SegmentWriter {
      */
     boolean canOverwrite(long bytes) {
         long maxBytes = bytes + COMMIT_LINE_BYTES;
-        return broken == null
+        return fatalError == null
                 && settings.fsync() == FsyncPolicy.ALWAYS
                 && file.canOverwrite()
                 && maxBytes <= DiskFile.MAX_OVERWRITTEN
-                && offset + maxBytes <= Math.min(fileEnd, fullAt);
+                && offset + maxBytes <= Math.min(fileEnd, rotationOffset);
     }
 
     /**
@@ -193,16 +194,16 @@ public final class SegmentWriter {
      *     all of it
      * @param failed called if the state of the disk is unknown
      */
-    void overwrite(List<byte[]> lines, Consumer<Landed> onWritten, Runnable refused, Consumer<Throwable> failed) {
+    void overwrite(List<byte[]> lines, Consumer<Written> onWritten, Runnable refused, Consumer<Throwable> failed) {
         byte[] batch = WalFormat.batch(lines, lastCommit + 1, syncedCommit, true);
         Invariant.check(offset + batch.length <= fileEnd, "a batch within the space", () -> batch.length + " bytes");
         long started = clock.nanoTime();
         file.overwrite(offset, batch, new Overwriting() {
             @Override
-            public void landed() {
+            public void completed() {
                 advance(batch.length);
                 syncedCommit = lastCommit;
-                onWritten.accept(new Landed(batch.length, clock.nanoTime() - started, true, Landed.NOT_SAMPLED));
+                onWritten.accept(new Written(batch.length, clock.nanoTime() - started, true, Written.NOT_SAMPLED));
             }
 
             @Override
@@ -212,18 +213,18 @@ public final class SegmentWriter {
 
             @Override
             public void failed(IOException cause) {
-                broken = fsyncFailed(cause);
-                failed.accept(broken);
+                fatalError = fsyncFailed(cause);
+                failed.accept(fatalError);
             }
         });
     }
 
     /**
-     * Whether {@link #makeSpace} should run now, before a batch runs out of preallocated space. Called on the store's
+     * Whether {@link #preallocate} should run now, before a batch runs out of preallocated space. Called on the store's
      * thread, just before {@link #overwrite}.
      */
-    boolean isSpaceShort() {
-        return fileEnd - offset < settings.spaceBytes() / 2 && fileEnd < fullAt && emptyLines.mayTry();
+    boolean needsPreallocation() {
+        return fileEnd - offset < settings.spaceBytes() / 2 && fileEnd < rotationOffset && emptyLines.mayTry();
     }
 
     /**
@@ -233,9 +234,10 @@ public final class SegmentWriter {
      *
      * @return the free disk space
      */
-    long makeSpace() throws IOException {
-        return unlessBroken(() -> {
-            long spaceEnd = emptyLines.write(file, fileEnd, Math.min(fileEnd + settings.spaceBytes() / 2, fullAt));
+    long preallocate() throws IOException {
+        return unlessFailed(() -> {
+            long spaceEnd =
+                    emptyLines.write(file, fileEnd, Math.min(fileEnd + settings.spaceBytes() / 2, rotationOffset));
             forceToDisk();
             fileEnd = spaceEnd;
             return usableBytes(disk);
@@ -249,17 +251,17 @@ public final class SegmentWriter {
         hasBatches = true;
     }
 
-    private Landed write(List<byte[]> lines) throws IOException {
-        if (offset >= fullAt) {
-            beginNextOrGoOn();
+    private Written write(List<byte[]> lines) throws IOException {
+        if (offset >= rotationOffset) {
+            tryRotate();
         }
         boolean strict = settings.fsync() == FsyncPolicy.ALWAYS;
         byte[] batch = WalFormat.batch(lines, lastCommit + 1, syncedCommit, strict);
         try {
             file.write(offset, ByteBuffer.wrap(batch));
-            makeSpaceAfter(batch);
+            preallocateAfter(batch);
         } catch (DiskFullException e) {
-            cutBack();
+            rollBackPartialWrite();
             throw e;
         }
         advance(batch.length);
@@ -269,25 +271,25 @@ public final class SegmentWriter {
             syncBatches();
             fsyncNanos = clock.nanoTime() - started;
         }
-        return new Landed(batch.length, fsyncNanos, syncedCommit == lastCommit, usableBytes(disk));
+        return new Written(batch.length, fsyncNanos, syncedCommit == lastCommit, usableBytes(disk));
     }
 
     /**
      * Preallocates space after a batch that extended the file, up to the segment's size limit. The batch's fsync covers
      * this space too. If the space does not fit on the disk, the batch still succeeds.
      */
-    private void makeSpaceAfter(byte[] batch) throws IOException {
+    private void preallocateAfter(byte[] batch) throws IOException {
         long end = offset + batch.length;
         if (end <= fileEnd) {
             return;
         }
         fileEnd = end;
         if (Math.max(batch.length, averageBytes) <= LARGE_BYTES && emptyLines.mayTry()) {
-            fileEnd = emptyLines.write(file, end, Math.min(end + settings.spaceBytes(), fullAt));
+            fileEnd = emptyLines.write(file, end, Math.min(end + settings.spaceBytes(), rotationOffset));
         }
     }
 
-    private void cutSpace() throws IOException {
+    private void truncatePreallocated() throws IOException {
         if (fileEnd > offset) {
             file.truncate(offset);
             fileEnd = offset;
@@ -307,7 +309,7 @@ public final class SegmentWriter {
      * Durably removes a partly written batch. Its clients will be told that it was not applied, so no crash may bring
      * any of it back.
      */
-    private void cutBack() throws IOException {
+    private void rollBackPartialWrite() throws IOException {
         file.truncate(offset);
         fileEnd = offset;
         forceToDisk();
@@ -315,8 +317,8 @@ public final class SegmentWriter {
 
     /** Truncates the file after its last batch, and syncs it. */
     public void finish() throws IOException {
-        unlessBroken(() -> {
-            cutSpace();
+        unlessFailed(() -> {
+            truncatePreallocated();
             forceToDisk();
             syncedCommit = lastCommit;
             return null;
@@ -325,7 +327,7 @@ public final class SegmentWriter {
 
     /** Makes all batches written so far durable. */
     void sync() throws IOException {
-        unlessBroken(() -> {
+        unlessFailed(() -> {
             syncBatches();
             return null;
         });
@@ -357,12 +359,12 @@ public final class SegmentWriter {
      * @return the segment for the next batch
      */
     public long rotate() throws IOException {
-        return unlessBroken(this::beginNext);
+        return unlessFailed(this::rotateIfNotEmpty);
     }
 
     /** Like {@link #rotate}, but switches even if the current segment has no batches. */
-    long leaveSegment() throws IOException {
-        return raise(level);
+    long forceRotate() throws IOException {
+        return raiseLevel(level);
     }
 
     /** The number of the segment that is being written. */
@@ -374,27 +376,27 @@ public final class SegmentWriter {
      * Switches segments. If the next file cannot be opened, the current segment grows by another segment's length
      * before the next attempt.
      */
-    private void beginNextOrGoOn() throws IOException {
+    private void tryRotate() throws IOException {
         try {
-            beginNext();
+            rotateIfNotEmpty();
         } catch (NotOpenedException e) {
-            fullAt = offset + settings.segmentBytes();
+            rotationOffset = offset + settings.segmentBytes();
         }
     }
 
-    private long beginNext() throws IOException {
+    private long rotateIfNotEmpty() throws IOException {
         if (hasBatches) {
-            beginAnother();
+            switchSegment();
         }
         return segment;
     }
 
-    private void beginAnother() throws IOException {
-        cutSpace();
+    private void switchSegment() throws IOException {
+        truncatePreallocated();
         // Sync first, because recovery takes the existence of the next segment as proof that this one is durable.
         syncBatches();
         DiskFile full = file;
-        begin(segment + 1);
+        createSegment(segment + 1);
         full.close();
     }
 
@@ -404,12 +406,12 @@ public final class SegmentWriter {
      *
      * @return the new segment's number
      */
-    long raise(int to) throws IOException {
-        return unlessBroken(() -> {
+    long raiseLevel(int to) throws IOException {
+        return unlessFailed(() -> {
             int before = level;
             level = to;
             try {
-                beginAnother();
+                switchSegment();
             } catch (DiskFullException | NotOpenedException e) {
                 level = before;
                 throw e;
@@ -418,7 +420,7 @@ public final class SegmentWriter {
         });
     }
 
-    private void begin(long number) throws IOException {
+    private void createSegment(long number) throws IOException {
         String name = WalFormat.segmentName(number);
         byte[] header =
                 new WalFormat.Header(number, level, settings.nodeId(), settings.clusterName(), lastCommit + 1).line();
@@ -439,7 +441,7 @@ public final class SegmentWriter {
         segment = number;
         offset = header.length + 1L;
         fileEnd = offset;
-        fullAt = settings.segmentBytes();
+        rotationOffset = settings.segmentBytes();
         hasBatches = false;
         forceToDisk();
         Durable.syncDirectory(disk);

@@ -70,8 +70,8 @@ public final class TailRepair {
         long end = last.goodEnd();
         if (!proven) {
             try (DiskFile file = disk.open(last.name())) {
-                cut(file, last);
-                writeAgain(file, last);
+                truncateTail(file, last);
+                rewriteTail(file, last);
                 if (closing != null) {
                     byte[] line = closing.line();
                     file.write(
@@ -96,7 +96,7 @@ public final class TailRepair {
                 closing != null || last.hasBatches());
     }
 
-    private void cut(DiskFile file, SegmentScanner last) throws IOException {
+    private void truncateTail(DiskFile file, SegmentScanner last) throws IOException {
         if (last.damage() == null) {
             // Drop the preallocated empty lines, because it is unknown how many of them reached the disk.
             file.truncate(last.goodEnd());
@@ -120,7 +120,7 @@ public final class TailRepair {
         return lostWrites ? "" : ". No acknowledged writes were lost, unless the disk corrupted the file";
     }
 
-    private void writeAgain(DiskFile file, SegmentScanner last) throws IOException {
+    private void rewriteTail(DiskFile file, SegmentScanner last) throws IOException {
         try (InputStream in = disk.read(last.name())) {
             long at = last.unprovenStart();
             in.skipNBytes(at);

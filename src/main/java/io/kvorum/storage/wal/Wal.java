@@ -32,30 +32,31 @@ public final class Wal {
     private final SegmentWriter writer;
 
     /** Receives the free disk space after each preallocation. */
-    private final LongConsumer room;
+    private final LongConsumer onFreeSpace;
+
     private final Owner owner;
 
     /** The batches that have not been started, oldest first. Only the last one accepts appends. */
     private final Deque<Batch> queued = new ArrayDeque<>();
 
-    /** The appends that failed. Every other append up to {@link #settledSequence} was committed. */
+    /** The appends that failed. Every other append up to {@link #resolvedSequence} was committed. */
     private final DroppedSequences dropped = new DroppedSequences();
 
     /** The tasks that wait for the log to become idle. */
-    private final List<Runnable> whenIdle = new ArrayList<>();
+    private final List<Runnable> idleTasks = new ArrayList<>();
 
     /** The batch that is being written, or null. No batch is in flight during a rotation. */
-    private Batch flying;
+    private Batch inFlight;
     /**
      * True while the kernel is writing a batch, even if the log has failed meanwhile and nothing waits for that batch.
      */
     private boolean overwriting;
 
     /** True while the background thread is preallocating space. */
-    private boolean makingSpace;
+    private boolean preallocating;
 
     /** True while a flush is scheduled, so that the appends of one event loop turn share it. */
-    private boolean flushDue;
+    private boolean flushScheduled;
 
     /** True while the background thread is executing the first of the {@link #rotations}. */
     private boolean rotating;
@@ -79,7 +80,7 @@ public final class Wal {
      * The last append that was committed or dropped. Each later append is pending: it is in the batch in flight or in a
      * queued one. Always less than {@link #nextSequence}.
      */
-    private volatile long settledSequence;
+    private volatile long resolvedSequence;
 
     /** The total encoded length of the pending appends. */
     private long pendingBytes;
@@ -93,7 +94,7 @@ public final class Wal {
     /** The log's callbacks to the storage engine. */
     public interface Owner {
         /** The batch is durable, so its records become the current state. */
-        void committed(Batch batch, SegmentWriter.Landed landed);
+        void committed(Batch batch, SegmentWriter.Written written);
 
         /** The disk was full, so all uncommitted appends were discarded without a trace. */
         void dropped(DiskFullException cause);
@@ -106,25 +107,25 @@ public final class Wal {
     }
 
     /** A requested switch to a new segment, which yields the segment's number. */
-    private record Rotation(Background.Work<Long> switching, LongConsumer done, Consumer<Throwable> failed) {}
+    private record Rotation(Background.Work<Long> work, LongConsumer done, Consumer<Throwable> onFailure) {}
 
     /**
      * Creates a log on a writer.
      *
-     * @param room receives the free disk space right after each preallocation, because a later report could be stale
+     * @param onFreeSpace receives the free disk space right after each preallocation, because a later report could be stale
      */
     public Wal(
             Background background,
             Scheduler scheduler,
             StorageSettings settings,
             SegmentWriter writer,
-            LongConsumer room,
+            LongConsumer onFreeSpace,
             Owner owner) {
         this.background = background;
         this.scheduler = scheduler;
         this.settings = settings;
         this.writer = writer;
-        this.room = room;
+        this.onFreeSpace = onFreeSpace;
         this.owner = owner;
         this.lastCommit = writer.lastCommit();
         this.level = writer.level();
@@ -153,13 +154,13 @@ public final class Wal {
     public void whenDurable(long sequence, Runnable onDurable, Consumer<Throwable> onFailure) {
         Invariant.check(
                 sequence < nextSequence, "an earlier sequence number", () -> sequence + " before " + nextSequence);
-        if (sequence <= settledSequence) {
+        if (sequence <= resolvedSequence) {
             dropped.failureOf(sequence).ifPresentOrElse(onFailure, onDurable);
             return;
         }
         Batch.Waiter waiter = new Batch.Waiter(onDurable, onFailure);
-        if (flying != null && sequence <= flying.lastSequence()) {
-            flying.await(waiter);
+        if (inFlight != null && sequence <= inFlight.lastSequence()) {
+            inFlight.await(waiter);
             return;
         }
         for (Batch batch : queued) {
@@ -173,10 +174,10 @@ public final class Wal {
 
     /** Schedules a flush, which also includes whatever else is appended before it runs. */
     public void flushSoon() {
-        if (flying == null && !flushDue) {
-            flushDue = true;
+        if (inFlight == null && !flushScheduled) {
+            flushScheduled = true;
             scheduler.soon(() -> {
-                flushDue = false;
+                flushScheduled = false;
                 flush();
             });
         }
@@ -184,27 +185,27 @@ public final class Wal {
 
     /** Starts the next rotation or batch, unless one is in flight. */
     private void flush() {
-        if (flying != null || rotating || failed) {
+        if (inFlight != null || rotating || failed) {
             return;
         }
         if (!rotations.isEmpty()) {
             startRotation(rotations.peekFirst());
         } else if (!queued.isEmpty()) {
-            fly(queued.pollFirst());
+            startWrite(queued.pollFirst());
         }
     }
 
     private void runIdleTasks() {
-        boolean busy = flying != null || !rotations.isEmpty() || !queued.isEmpty();
+        boolean busy = inFlight != null || !rotations.isEmpty() || !queued.isEmpty();
         if (!overwriting && (failed || !busy)) {
-            List<Runnable> tasks = List.copyOf(whenIdle);
-            whenIdle.clear();
+            List<Runnable> tasks = List.copyOf(idleTasks);
+            idleTasks.clear();
             tasks.forEach(Runnable::run);
         }
     }
 
-    private void fly(Batch batch) {
-        flying = batch;
+    private void startWrite(Batch batch) {
+        inFlight = batch;
         try {
             if (writer.canOverwrite(batch.bytes())) {
                 overwrite(batch);
@@ -219,38 +220,38 @@ public final class Wal {
     }
 
     private void write(Batch batch) {
-        background.run(() -> writer.append(batch.lines()), landed -> landed(batch, landed), this::crashed);
+        background.run(() -> writer.append(batch.lines()), written -> commit(batch, written), this::onWriteFailed);
     }
 
     private void overwrite(Batch batch) {
-        makeSpaceInTime();
+        preallocateIfLow();
         overwriting = true;
         writer.overwrite(
                 batch.lines(),
-                landed -> overwritten(() -> landed(batch, landed)),
-                () -> overwritten(() -> write(batch)),
-                cause -> overwritten(() -> fail(cause)));
+                written -> afterOverwrite(() -> commit(batch, written)),
+                () -> afterOverwrite(() -> write(batch)),
+                cause -> afterOverwrite(() -> fail(cause)));
     }
 
     /**
      * Preallocates space before a batch runs out of it and has to wait. The log's later background tasks queue behind
      * this.
      */
-    private void makeSpaceInTime() {
-        if (!makingSpace && writer.isSpaceShort()) {
-            makingSpace = true;
+    private void preallocateIfLow() {
+        if (!preallocating && writer.needsPreallocation()) {
+            preallocating = true;
             background.run(
-                    writer::makeSpace,
+                    writer::preallocate,
                     usable -> {
-                        makingSpace = false;
-                        room.accept(usable);
+                        preallocating = false;
+                        onFreeSpace.accept(usable);
                     },
                     this::fail);
         }
     }
 
     /** Continues after the kernel has finished with a batch. Skips {@code next} if the log has failed meanwhile. */
-    private void overwritten(Runnable next) {
+    private void afterOverwrite(Runnable next) {
         overwriting = false;
         if (failed) {
             runIdleTasks();
@@ -260,24 +261,24 @@ public final class Wal {
     }
 
     /** Commits a batch that has been written: applies it to the store, and then acknowledges its appends. */
-    private void landed(Batch batch, SegmentWriter.Landed landed) {
+    private void commit(Batch batch, SegmentWriter.Written written) {
         if (failed) {
             return;
         }
         try {
-            owner.committed(batch, landed);
+            owner.committed(batch, written);
         } catch (RuntimeException | OutOfMemoryError e) {
             // The log has the whole batch but the store has only part of it, so a snapshot would lose the rest.
             fail(e);
             return;
         }
-        flying = null;
+        inFlight = null;
         lastCommit++;
         pendingBytes -= batch.bytes();
         pendingMemory.addAndGet(-batch.memory());
-        settledSequence = batch.lastSequence();
-        if (!landed.synced() && settings.fsync() == FsyncPolicy.INTERVAL) {
-            armSync();
+        resolvedSequence = batch.lastSequence();
+        if (!written.synced() && settings.fsync() == FsyncPolicy.INTERVAL) {
+            scheduleSync();
         }
         // Start the next batch first, so that the disk works while this batch's callbacks run.
         flush();
@@ -286,7 +287,7 @@ public final class Wal {
     }
 
     /** Handles a failed write. The log survives a full disk, but no other error. */
-    private void crashed(Throwable cause) {
+    private void onWriteFailed(Throwable cause) {
         if (cause instanceof DiskFullException full && !failed) {
             dropAll(full);
         } else {
@@ -299,12 +300,12 @@ public final class Wal {
      * fail too.
      */
     private void dropAll(DiskFullException cause) {
-        KvorumException why = new KvorumException(
+        KvorumException failure = new KvorumException(
                 FailureCode.DISK_FULL, "The disk filled up during the write, so the write was rolled back");
-        List<Batch> batches = takePending(why);
+        List<Batch> batches = takePending(failure);
         owner.dropped(cause);
         flush();
-        batches.forEach(batch -> failWaiters(batch, why));
+        batches.forEach(batch -> failWaiters(batch, failure));
         runIdleTasks();
     }
 
@@ -314,30 +315,31 @@ public final class Wal {
             return;
         }
         failed = true;
-        KvorumException why = unknown(FatalCause.describe(cause) + ". The write may or may not have been applied");
-        List<Batch> batches = takePending(why);
+        KvorumException failure =
+                outcomeUnknown(FatalCause.describe(cause) + ". The write may or may not have been applied");
+        List<Batch> batches = takePending(failure);
         owner.failed(cause);
-        batches.forEach(batch -> failWaiters(batch, why));
+        batches.forEach(batch -> failWaiters(batch, failure));
         List<Rotation> waiting = List.copyOf(rotations);
         rotations.clear();
-        waiting.forEach(one -> one.failed().accept(cause));
+        waiting.forEach(one -> one.onFailure().accept(cause));
         runIdleTasks();
     }
 
     /** Removes and returns all pending batches, and records their appends as dropped. */
-    private List<Batch> takePending(KvorumException why) {
+    private List<Batch> takePending(KvorumException failure) {
         List<Batch> batches = new ArrayList<>();
-        if (flying != null) {
-            batches.add(flying);
+        if (inFlight != null) {
+            batches.add(inFlight);
         }
         batches.addAll(queued);
-        flying = null;
+        inFlight = null;
         queued.clear();
         pendingBytes = 0;
         pendingMemory.set(0);
         if (!batches.isEmpty()) {
-            dropped.add(settledSequence + 1, nextSequence - 1, why);
-            settledSequence = nextSequence - 1;
+            dropped.add(resolvedSequence + 1, nextSequence - 1, failure);
+            resolvedSequence = nextSequence - 1;
         }
         return batches;
     }
@@ -346,8 +348,8 @@ public final class Wal {
         notifyWaiters(batch, waiter -> waiter.onDurable().run());
     }
 
-    private void failWaiters(Batch batch, KvorumException why) {
-        notifyWaiters(batch, waiter -> waiter.onFailure().accept(why));
+    private void failWaiters(Batch batch, KvorumException failure) {
+        notifyWaiters(batch, waiter -> waiter.onFailure().accept(failure));
     }
 
     private void notifyWaiters(Batch batch, Consumer<Batch.Waiter> notification) {
@@ -361,27 +363,27 @@ public final class Wal {
         }
     }
 
-    private static KvorumException unknown(String detail) {
+    private static KvorumException outcomeUnknown(String detail) {
         return new KvorumException(FailureCode.OUTCOME_UNKNOWN, detail);
     }
 
     /** Switches to a new segment between two batches, so that all earlier commits are in older segments. */
-    public void rotate(LongConsumer done, Consumer<Throwable> notDone) {
-        rotate(new Rotation(writer::rotate, done, notDone));
+    public void rotate(LongConsumer done, Consumer<Throwable> onFailure) {
+        rotate(new Rotation(writer::rotate, done, onFailure));
     }
 
     /** Like {@code rotate}, but switches even if the current segment has no batches, as its file may be damaged. */
-    public void leaveSegment(Runnable done, Consumer<Throwable> notDone) {
-        rotate(new Rotation(writer::leaveSegment, segment -> done.run(), notDone));
+    public void forceRotate(Runnable done, Consumer<Throwable> onFailure) {
+        rotate(new Rotation(writer::forceRotate, segment -> done.run(), onFailure));
     }
 
     /** Like {@code rotate}, and raises the format level of the new segment and all later ones. */
-    public void raise(int to, Runnable done, Consumer<Throwable> notDone) {
+    public void raiseLevel(int to, Runnable done, Consumer<Throwable> onFailure) {
         LongConsumer raised = segment -> {
             level = to;
             done.run();
         };
-        rotate(new Rotation(() -> writer.raise(to), raised, notDone));
+        rotate(new Rotation(() -> writer.raiseLevel(to), raised, onFailure));
     }
 
     private void rotate(Rotation next) {
@@ -393,7 +395,7 @@ public final class Wal {
     private void startRotation(Rotation current) {
         rotating = true;
         background.run(
-                current.switching(),
+                current.work(),
                 segment -> {
                     rotating = false;
                     if (failed) {
@@ -408,7 +410,7 @@ public final class Wal {
                     rotating = false;
                     if (cause instanceof DiskFullException || cause instanceof NotOpenedException) {
                         if (rotations.remove(current)) {
-                            current.failed().accept(cause);
+                            current.onFailure().accept(cause);
                         }
                         flush();
                         runIdleTasks();
@@ -418,7 +420,7 @@ public final class Wal {
                 });
     }
 
-    private void armSync() {
+    private void scheduleSync() {
         if (syncTimer != null) {
             return;
         }
@@ -440,7 +442,7 @@ public final class Wal {
      * finished writing.
      */
     public void whenIdle(Runnable task) {
-        whenIdle.add(task);
+        idleTasks.add(task);
         flush();
         runIdleTasks();
     }
@@ -463,8 +465,8 @@ public final class Wal {
     }
 
     /** Returns the sequence number of the last record that was committed or dropped. Callable from any thread. */
-    public long settledSequence() {
-        return settledSequence;
+    public long resolvedSequence() {
+        return resolvedSequence;
     }
 
     /** Returns the bytes that were appended but are not yet committed. */

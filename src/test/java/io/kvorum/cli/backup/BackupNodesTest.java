@@ -120,8 +120,8 @@ class BackupNodesTest extends CliTest {
         };
         job.rest = millis -> {
             if (rested.getAndAdd(millis) <= outage && rested.get() > outage) {
-                nodes.startUnmet("node1");
-                nodes.startUnmet("node2");
+                nodes.startWithoutAwaitingPeers("node1");
+                nodes.startWithoutAwaitingPeers("node2");
                 nodes.start("node3");
             }
         };

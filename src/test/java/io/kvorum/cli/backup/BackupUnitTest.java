@@ -32,7 +32,7 @@ class BackupUnitTest extends CliTest {
                 Files.readString(SERVICE).replace("/usr/bin/java", "\"" + Java.executable() + "\""));
         Path timer = Files.copy(TIMER, directory.resolve(TIMER.getFileName()));
 
-        Program.Ended verified = Program.run("systemd-analyze", "verify", service.toString(), timer.toString());
+        Program.Result verified = Program.run("systemd-analyze", "verify", service.toString(), timer.toString());
 
         assertThat(verified.output()).doesNotContain("kvorum");
         assertThat(verified.status()).as(verified.output()).isZero();

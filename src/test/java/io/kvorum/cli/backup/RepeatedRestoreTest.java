@@ -249,7 +249,7 @@ class RepeatedRestoreTest extends CliTest {
 
     @Test
     void a_key_with_too_many_siblings_names_the_setting_and_is_completed_once_that_is_raised() throws IOException {
-        nodes.withOwn(id -> List.of("limits.siblings=2"))
+        nodes.withPerNode(id -> List.of("limits.siblings=2"))
                 .with("conflicts=siblings")
                 .start(1);
         save(List.of(entry("cart", "a", "b", "c")));
@@ -261,7 +261,7 @@ class RepeatedRestoreTest extends CliTest {
                 .doesNotContain("merge");
 
         nodes.stop("node1");
-        nodes.withOwn(id -> List.of("limits.siblings=3")).start("node1");
+        nodes.withPerNode(id -> List.of("limits.siblings=3")).start("node1");
         kvorum("restore", backup, "--resume").succeeded();
         assertThat(values("cart")).containsExactly("a", "b", "c");
     }

@@ -47,7 +47,7 @@ class SetAsideRestoreTest extends CliTest {
         return run(Map.of("KVORUM_SERVER", nodes.address("node1")), args);
     }
 
-    private Http.Answer get(String key) {
+    private Http.Response get(String key) {
         return Http.get(nodes.url("node1", "/kv/" + key + "?raw=true"));
     }
 
@@ -75,7 +75,7 @@ class SetAsideRestoreTest extends CliTest {
                 value("user:70", "seventy"),
                 value("user:8", "old"),
                 value("a \u001b[2J", "odd"),
-                Versions.ending("user:9", ACTOR, 1_000, "over", 1_000)));
+                Versions.expiring("user:9", ACTOR, 1_000, "over", 1_000)));
 
         Outcome listed = kvorum("restore", file, "--dry-run");
         assertThat(listed.lines())
@@ -125,7 +125,8 @@ class SetAsideRestoreTest extends CliTest {
     void siblings_return_together_and_join_a_newer_value_only_on_request() throws IOException {
         start("siblings");
         kvorum("put", "taken", "new").succeeded();
-        Record cart = Versions.beside(value("cart", "apple"), Versions.first("cart", OTHER_ACTOR, 1_001, "pear"));
+        Record cart =
+                Versions.mergedAsSiblings(value("cart", "apple"), Versions.first("cart", OTHER_ACTOR, 1_001, "pear"));
         Record afterCheck = Record.of(
                 "cart",
                 cart.versioned().withoutValues(value -> value.dot().actor().equals(ACTOR)));

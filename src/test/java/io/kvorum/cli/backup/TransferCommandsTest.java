@@ -251,7 +251,7 @@ class TransferCommandsTest {
         kvorum("export", file("notes", "notes\n").toString(), "--resume").failed(1, "error");
         kvorum("export", "--resume").failed(2, "usage");
 
-        String nobody = "127.0.0.1:" + FreePorts.some(1).get(0);
+        String nobody = "127.0.0.1:" + FreePorts.allocate(1).get(0);
         kvorum("export", whole.toString(), "--server", nobody).failed(5, "unavailable");
         assertThat(whole).as("after an export that could not begin").hasContent(text);
         kvorum("export", whole.toString(), "--prefix", "none").succeeded();
@@ -426,7 +426,7 @@ class TransferCommandsTest {
         nodes.with("quorum.n=3", "quorum.w=3", "quorum.r=2").start(3);
         kvorum("import", file("keys", lines(0, 20)).toString()).succeeded();
         List.of("node2", "node3", "node1").forEach(nodes::stop);
-        nodes.startUnmet("node1");
+        nodes.startWithoutAwaitingPeers("node1");
         assertThat(kvorum("cluster", "leave", "node2").exit()).isZero();
         assertThat(kvorum("cluster", "leave", "node3").exit()).isZero();
         assertThat(kvorum("backup", directory.resolve("backup").toString(), "--r", "one")

@@ -38,63 +38,63 @@ class RestoreRunTest {
     private static final int KEYS = 40_000;
 
     /** The most entries of this size that a restore has in flight. After an interruption, the last two such windows are in doubt. */
-    private static final int ROUND = 8_192;
+    private static final int WINDOW = 8_192;
 
-    private static final long FIRST_MILLIS = 1_000_000;
+    private static final long START_MILLIS = 1_000_000;
 
     /** The value of every key in the backup, as JSON. */
-    private static final String SAVED = "\"saved\"";
+    private static final String BACKUP_VALUE = "\"saved\"";
 
     private static final List<Item.Entry> BACKUP = IntStream.range(0, KEYS)
-            .mapToObj(
-                    i -> new Item.Entry(i + 2, key(i), List.of("{\"key\":\"" + key(i) + "\",\"value\":" + SAVED + "}")))
+            .mapToObj(i -> new Item.Entry(
+                    i + 2, key(i), List.of("{\"key\":\"" + key(i) + "\",\"value\":" + BACKUP_VALUE + "}")))
             .toList();
 
     /** The keys that the restore reported because the backup lacks them or has a different value. */
-    private final List<String> otherData = new ArrayList<>();
+    private final List<String> conflictingKeys = new ArrayList<>();
 
-    private Model cluster = new Model(new Random(1));
+    private FakeCluster cluster = new FakeCluster(new Random(1));
     private Mode mode = Mode.OVERWRITE;
 
     /** The bytes that the restore has charged to its rate limiter. */
-    private long pacedBytes;
+    private long rateLimitedBytes;
 
     /** A key's value in the fake cluster. Without a quorum, it is on a single replica, where a read may miss it. */
-    private record Held(String value, long timestamp, boolean hasQuorum) {}
+    private record StoredValue(String value, long timestamp, boolean hasQuorum) {}
 
     /** Simulates killing the restore command in the middle of a batch. */
     private static final class Killed extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
 
-    private static final class Model implements Cluster {
-        final TreeMap<String, Held> keys = new TreeMap<>();
+    private static final class FakeCluster implements Cluster {
+        final TreeMap<String, StoredValue> keys = new TreeMap<>();
         final Random random;
         Origin origin = Origin.of("kv", "first");
 
         /** The timestamp of the latest write. */
-        long time = FIRST_MILLIS;
+        long time = START_MILLIS;
 
         long writes;
 
         /** The write count at which the restore is killed. */
-        long killedAtWrite = Long.MAX_VALUE;
+        long killAtWrite = Long.MAX_VALUE;
 
         /** The remaining downtime, which elapses while the restore backs off. */
         long downMillis;
 
-        Model(Random random) {
+        FakeCluster(Random random) {
             this.random = random;
         }
 
         @Override
         public Supplier<String> page(String prefix, String after) {
-            List<Map.Entry<String, Held>> page = (after == null ? keys : keys.tailMap(after, false))
+            List<Map.Entry<String, StoredValue>> page = (after == null ? keys : keys.tailMap(after, false))
                     .entrySet().stream().limit(1_000).toList();
             String entries = page.stream()
-                    .map(held -> "{\"key\":\"" + held.getKey() + "\",\"timestamp\":\""
-                            + HybridTimestamp.ofMillis(held.getValue().timestamp()) + "\",\"value\":"
-                            + held.getValue().value() + "}")
+                    .map(stored -> "{\"key\":\"" + stored.getKey() + "\",\"timestamp\":\""
+                            + HybridTimestamp.ofMillis(stored.getValue().timestamp()) + "\",\"value\":"
+                            + stored.getValue().value() + "}")
                     .collect(Collectors.joining(","));
             String next =
                     page.size() < 1_000 ? "" : ",\"next\":\"" + page.get(999).getKey() + "\"";
@@ -102,40 +102,40 @@ class RestoreRunTest {
         }
 
         @Override
-        public Supplier<List<String>> batch(List<String> puts) {
+        public Supplier<List<String>> batch(List<String> operations) {
             if (downMillis > 0) {
-                return () -> Collections.nCopies(puts.size(), "{\"status\":503,\"code\":\"not_ready\"}");
+                return () -> Collections.nCopies(operations.size(), "{\"status\":503,\"code\":\"not_ready\"}");
             }
-            if (puts.get(0).contains("linearizable")) {
-                List<String> reads = puts.stream()
+            if (operations.get(0).contains("linearizable")) {
+                List<String> reads = operations.stream()
                         .map(get -> read(RawJson.textOfMember(get, "key")))
                         .toList();
                 return () -> reads;
             }
-            writes += puts.size();
-            boolean isKilled = writes >= killedAtWrite;
-            for (String put : puts) {
+            writes += operations.size();
+            boolean isKilled = writes >= killAtWrite;
+            for (String put : operations) {
                 if (!isKilled || random.nextBoolean()) {
-                    put(RawJson.textOfMember(put, "key"), SAVED, !isKilled || random.nextBoolean());
+                    put(RawJson.textOfMember(put, "key"), BACKUP_VALUE, !isKilled || random.nextBoolean());
                 }
             }
             if (isKilled) {
-                killedAtWrite = Long.MAX_VALUE;
+                killAtWrite = Long.MAX_VALUE;
                 throw new Killed();
             }
-            return () -> Collections.nCopies(puts.size(), "{\"status\":200,\"key\":\"\"}");
+            return () -> Collections.nCopies(operations.size(), "{\"status\":200,\"key\":\"\"}");
         }
 
         /** Models a linearizable read. If a value is on a single replica, the read either misses it or writes it back to a quorum. */
         private String read(String key) {
-            Held held = keys.get(key);
-            if (!held.hasQuorum() && random.nextBoolean()) {
+            StoredValue stored = keys.get(key);
+            if (!stored.hasQuorum() && random.nextBoolean()) {
                 // The majority may also hold a tombstone from before the restore.
                 return "{\"status\":404,\"code\":\"not_found\""
-                        + (random.nextBoolean() ? context(key, FIRST_MILLIS) : "") + "}";
+                        + (random.nextBoolean() ? context(key, START_MILLIS) : "") + "}";
             }
-            keys.put(key, new Held(held.value(), held.timestamp(), true));
-            return "{\"status\":200" + context(key, held.timestamp()) + "}";
+            keys.put(key, new StoredValue(stored.value(), stored.timestamp(), true));
+            return "{\"status\":200" + context(key, stored.timestamp()) + "}";
         }
 
         private static String context(String key, long millis) {
@@ -144,7 +144,7 @@ class RestoreRunTest {
         }
 
         void put(String key, String value, boolean hasQuorum) {
-            keys.put(key, new Held(value, ++time, hasQuorum));
+            keys.put(key, new StoredValue(value, ++time, hasQuorum));
         }
 
         @Override
@@ -162,31 +162,32 @@ class RestoreRunTest {
         return () -> entries.hasNext() ? entries.next() : null;
     }
 
-    private RestoreRun begin() {
+    private RestoreRun newRun() {
         return new RestoreRun(cluster, () -> cluster.origin, Report.IGNORED);
     }
 
     /** Compares the first keys of the backup with the cluster, and writes those that are missing, different or in doubt. */
-    private ImportRun resume(RestoreRun run, int keys) {
+    private ImportRun restore(RestoreRun run, int keys) {
         try {
-            RestoredEntries restored = run.compare(backup(keys), "", new ManualClock(), Pace.UNLIMITED, otherData::add);
-            return run.write(backup(keys), restored, mode, new ManualClock(), bytes -> pacedBytes += bytes);
+            RestoredEntries restored =
+                    run.compare(backup(keys), "", new ManualClock(), Pace.UNLIMITED, conflictingKeys::add);
+            return run.write(backup(keys), restored, mode, new ManualClock(), bytes -> rateLimitedBytes += bytes);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private void killAfter(int writes) {
-        cluster.killedAtWrite = cluster.writes + writes;
-        assertThatThrownBy(() -> resume(begin(), KEYS)).isInstanceOf(Killed.class);
+    private void restoreAndKillAfter(int writes) {
+        cluster.killAtWrite = cluster.writes + writes;
+        assertThatThrownBy(() -> restore(newRun(), KEYS)).isInstanceOf(Killed.class);
     }
 
     /** Runs a restore to completion, and asserts that a quorum holds the backup's value of every key. */
-    private void finish(int keys) {
-        assertThat(resume(begin(), keys).keys()).isEqualTo(keys);
+    private void restoreAndVerify(int keys) {
+        assertThat(restore(newRun(), keys).keys()).isEqualTo(keys);
         assertThat(cluster.keys).hasSize(keys);
         assertThat(cluster.keys.values().stream()
-                        .filter(held -> !held.hasQuorum() || !held.value().equals(SAVED))
+                        .filter(stored -> !stored.hasQuorum() || !stored.value().equals(BACKUP_VALUE))
                         .count())
                 .as("keys without their value on a quorum")
                 .isZero();
@@ -196,87 +197,88 @@ class RestoreRunTest {
     @Tag("long")
     void after_any_interruptions_a_quorum_has_every_key() {
         Seeds.forEach(4, (random, number) -> {
-            cluster = new Model(random);
+            cluster = new FakeCluster(random);
             mode = number % 2 == 0 ? Mode.OVERWRITE : Mode.INTO_EMPTY;
-            for (int kills = 0; kills < 3 && cluster.keys.size() < KEYS - ROUND; kills++) {
+            for (int kills = 0; kills < 3 && cluster.keys.size() < KEYS - WINDOW; kills++) {
                 cluster.downMillis = random.nextInt(600_000);
-                killAfter(1 + random.nextInt(KEYS - cluster.keys.size()));
+                restoreAndKillAfter(1 + random.nextInt(KEYS - cluster.keys.size()));
             }
-            finish(KEYS);
-            assertThat(otherData).isEmpty();
+            restoreAndVerify(KEYS);
+            assertThat(conflictingKeys).isEmpty();
         });
     }
 
     @Test
     @Tag("medium")
-    void only_the_last_rounds_are_written_twice() {
-        killAfter(KEYS - ROUND);
+    void a_resumed_restore_rewrites_only_the_last_two_windows() {
+        restoreAndKillAfter(KEYS - WINDOW);
         int missing = KEYS - cluster.keys.size();
         cluster.writes = 0;
-        finish(KEYS);
-        assertThat(cluster.writes).isEqualTo(missing + 2 * ROUND);
+        restoreAndVerify(KEYS);
+        assertThat(cluster.writes).isEqualTo(missing + 2 * WINDOW);
     }
 
     @Test
     @Tag("long")
     void a_second_interruption_does_not_hide_the_writes_that_the_first_left_in_doubt() {
-        killAfter(KEYS);
-        IntStream.range(0, 3 * ROUND).forEach(i -> cluster.put(key(i), "\"changed\"", true));
-        killAfter(3 * ROUND);
-        finish(KEYS);
+        restoreAndKillAfter(KEYS);
+        IntStream.range(0, 3 * WINDOW).forEach(i -> cluster.put(key(i), "\"changed\"", true));
+        restoreAndKillAfter(3 * WINDOW);
+        restoreAndVerify(KEYS);
     }
 
     @Test
     void keys_and_values_that_the_backup_lacks_are_reported() {
-        List.of("a", key(1) + "x", "z").forEach(key -> cluster.put(key, SAVED, true));
-        cluster.put(key(0), SAVED, true);
+        List.of("a", key(1) + "x", "z").forEach(key -> cluster.put(key, BACKUP_VALUE, true));
+        cluster.put(key(0), BACKUP_VALUE, true);
         cluster.put(key(2), "\"other\"", true);
-        resume(begin(), 4);
-        assertThat(otherData).containsExactly("a", key(1) + "x", key(2), "z");
-        assertThat(cluster.keys.get(key(2)).value()).isEqualTo(SAVED);
+        restore(newRun(), 4);
+        assertThat(conflictingKeys).containsExactly("a", key(1) + "x", key(2), "z");
+        assertThat(cluster.keys.get(key(2)).value()).isEqualTo(BACKUP_VALUE);
     }
 
     @Test
-    void nodes_may_be_down_for_minutes_but_not_for_ever() {
+    void a_restore_survives_14_minutes_of_downtime_but_not_16() {
         cluster.downMillis = Duration.ofMinutes(14).toMillis();
-        finish(10);
+        restoreAndVerify(10);
         cluster.downMillis = Duration.ofMinutes(16).toMillis();
-        assertThatThrownBy(() -> resume(begin(), 10)).isInstanceOf(StoppedException.class);
+        assertThatThrownBy(() -> restore(newRun(), 10)).isInstanceOf(StoppedException.class);
     }
 
     @Test
-    void nodes_that_return_as_another_cluster_fail_the_restore() {
-        RestoreRun run = begin();
+    void a_restore_fails_if_the_cluster_id_changes() {
+        RestoreRun run = newRun();
         cluster.origin = Origin.of("kv", "second");
-        assertThatThrownBy(() -> resume(run, 10)).hasMessageContaining("cluster id changed");
+        assertThatThrownBy(() -> restore(run, 10)).hasMessageContaining("cluster id changed");
         assertThat(cluster.writes).isZero();
     }
 
     @Test
-    void a_cluster_that_is_wiped_meanwhile_gets_no_further_batch() {
+    void a_restore_stops_writing_when_the_cluster_is_wiped() {
         Pace wipe = bytes -> cluster.origin = Origin.of("kv", "second");
-        assertThatThrownBy(() -> begin().write(backup(KEYS), new RestoredEntries(), mode, new ManualClock(), wipe))
+        assertThatThrownBy(() -> newRun().write(backup(KEYS), new RestoredEntries(), mode, new ManualClock(), wipe))
                 .hasMessageContaining("cluster id changed");
-        assertThat(cluster.keys.size()).isBetween(1, ROUND);
+        assertThat(cluster.keys.size()).isBetween(1, WINDOW);
     }
 
     @Test
     void without_overwrite_only_the_values_that_a_majority_lacks_are_written_again() {
         mode = Mode.INTO_EMPTY;
-        IntStream.range(0, 1_000).forEach(i -> cluster.put(key(i), SAVED, i % 10 != 0));
-        finish(1_000);
+        IntStream.range(0, 1_000).forEach(i -> cluster.put(key(i), BACKUP_VALUE, i % 10 != 0));
+        restoreAndVerify(1_000);
         assertThat(cluster.writes).isBetween(1L, 100L);
     }
 
     @Test
-    void what_is_written_counts_against_the_rate_limit() {
-        finish(1_000);
-        assertThat(pacedBytes).isEqualTo(1_000L * BACKUP.get(0).puts().get(0).length());
+    void restored_bytes_count_against_the_rate_limit() {
+        restoreAndVerify(1_000);
+        assertThat(rateLimitedBytes)
+                .isEqualTo(1_000L * BACKUP.get(0).puts().get(0).length());
     }
 
     @Test
     @Tag("medium")
-    void restored_keys_are_remembered_past_any_number_of_gaps_up_to_a_limit_of_lines() throws IOException {
+    void restored_entries_track_sparse_line_numbers_up_to_a_limit() throws IOException {
         RestoredEntries restored = new RestoredEntries();
         long last = 2_200_000;
         for (long line = 4; line <= last; line += 2) {

@@ -27,7 +27,7 @@ class GrowingCommandsTest extends CliTest {
             nodes.start("node1");
             Map<String, String> first = Map.of("KVORUM_SERVER", nodes.address("node1"));
 
-            Futures.await(nodes.joining("node2", "node1"));
+            Futures.await(nodes.joinAsync("node2", "node1"));
             awaitStatus(first, "node2  joining", "1 copy; start one more node", "A single node failure could now");
             assertThat(Http.get(nodes.url("node1", "/metrics")).body())
                     .contains("kvorum_move_pending 1", "kvorum_nodes_joining 1");

@@ -89,7 +89,7 @@ class GrowingUnderLoadTest extends CliTest {
         authority = new TestAuthority(directory.resolve("tls"));
         TestAccounts accounts = new TestAccounts(directory.resolve("accounts.json"));
         token = accounts.bearer("all", null, Rights.ALL).substring("Bearer ".length());
-        nodes.withOwn(id -> Stream.concat(
+        nodes.withPerNode(id -> Stream.concat(
                         authority.settings("required", authority.node(id)).stream(), Stream.of(accounts.setting()))
                 .toList());
         growFromOneToThree();
@@ -111,13 +111,13 @@ class GrowingUnderLoadTest extends CliTest {
 
     @Test
     void six_nodes_in_three_zones_lose_one_zone() throws IOException {
-        nodes.withOwn(id -> List.of("node.zone=zone" + Integer.parseInt(id.substring("node".length())) % 3))
+        nodes.withPerNode(id -> List.of("node.zone=zone" + Integer.parseInt(id.substring("node".length())) % 3))
                 .start(6);
         await("zones", () -> layout(1).at("/present/zones").asBoolean());
         awaitLayout(3, 1, 2, 3, 4, 5, 6);
         startLoad(1, 2, 3, 4, 5, 6);
 
-        load.use(apis(2, 3, 5, 6));
+        load.routeTo(apis(2, 3, 5, 6));
         nodes.stop("node1");
         nodes.stop("node4");
         load.awaitProgress();
@@ -131,8 +131,9 @@ class GrowingUnderLoadTest extends CliTest {
         load.assertNothingFailedOrLost(api(2));
 
         nodes.stop("node5");
-        assertThat(api(2).ask("/kv?prefix=old/").code()).isEqualTo("read_quorum_unavailable");
-        JsonNode rest = api(2).ask("/kv?prefix=items/&count=true&partial=true").body();
+        assertThat(api(2).getPath("/kv?prefix=old/").code()).isEqualTo("read_quorum_unavailable");
+        JsonNode rest =
+                api(2).getPath("/kv?prefix=items/&count=true&partial=true").body();
         assertThat(rest.path("incomplete").asBoolean()).isTrue();
         assertThat(rest.path("count").asInt()).isPositive();
     }
@@ -141,16 +142,16 @@ class GrowingUnderLoadTest extends CliTest {
     void a_rolling_restart_that_waits_until_each_node_serves_fails_no_request() throws IOException {
         growFromOneToThree();
         load.watchAt(clientOf(1, 2, 3));
-        nodes.withOwn(id -> List.of("quorum.n=1"));
+        nodes.withPerNode(id -> List.of("quorum.n=1"));
         try (LoggedLines log = LoggedLines.of("io.kvorum.node.Node")) {
             for (int number = 1; number <= 3; number++) {
                 int restarted = number;
                 int[] others = IntStream.of(1, 2, 3).filter(n -> n != restarted).toArray();
-                load.use(apis(others));
+                load.routeTo(apis(others));
                 nodes.stop("node" + number);
                 load.awaitProgress();
                 assertOldKeysAreRead(others[0]);
-                nodes.startUnmet("node" + number);
+                nodes.startWithoutAwaitingPeers("node" + number);
                 await("serving", () -> serves(api(restarted)));
                 assertThat(apis(others)).allMatch(other -> other.reaches(3));
             }
@@ -162,13 +163,13 @@ class GrowingUnderLoadTest extends CliTest {
     }
 
     private void growFromOneToThree() throws IOException {
-        nodes.startUnmet("node1");
+        nodes.startWithoutAwaitingPeers("node1");
         awaitLayout(1, 1);
         startLoad(1);
         join(2);
         await("the joining node", () -> serves(api(2)));
         assertThat(api(2).health().body().path("transferring").asBoolean()).isTrue();
-        load.use(apis(1, 2));
+        load.routeTo(apis(1, 2));
         load.awaitProgress();
         join(3);
         awaitLayout(3, 1, 2, 3);
@@ -195,7 +196,7 @@ class GrowingUnderLoadTest extends CliTest {
     /** All at the same moment. */
     private void join(int... numbers) {
         IntStream.of(numbers)
-                .mapToObj(number -> nodes.joining("node" + number, "node1"))
+                .mapToObj(number -> nodes.joinAsync("node" + number, "node1"))
                 .toList()
                 .forEach(Futures::await);
     }
@@ -205,14 +206,14 @@ class GrowingUnderLoadTest extends CliTest {
         for (int number : leaving) {
             // In plain HTTP and without an account, as a kubelet asks.
             NodeApi probe = NodeApi.onLoopback(nodes.node("node" + number).port());
-            await("left", () -> probe.ask("/health/serving")
+            await("left", () -> probe.getPath("/health/serving")
                     .body()
                     .path("stage")
                     .asText()
                     .equals("left"));
         }
         load.awaitProgress();
-        load.use(apis(staying));
+        load.routeTo(apis(staying));
         load.watchAt(clientOf(staying));
         leaving.forEach(number -> nodes.stop("node" + number));
     }
@@ -229,7 +230,7 @@ class GrowingUnderLoadTest extends CliTest {
             });
         }
         if (load != null) {
-            load.use(apis(members));
+            load.routeTo(apis(members));
             load.awaitProgress();
         }
     }
@@ -242,17 +243,18 @@ class GrowingUnderLoadTest extends CliTest {
     }
 
     private void assertOldKeysAreRead(int number) {
-        JsonNode page =
-                api(number).ask("/kv?prefix=old/&values=true&limit=" + OLD_KEYS).body();
+        JsonNode page = api(number)
+                .getPath("/kv?prefix=old/&values=true&limit=" + OLD_KEYS)
+                .body();
         assertThat(page.findValuesAsText("value")).hasSize(OLD_KEYS).containsOnly("kept");
     }
 
     private static boolean serves(NodeApi node) {
-        return node.ask("/health/serving").status() == 200;
+        return node.getPath("/health/serving").status() == 200;
     }
 
     private JsonNode layout(int number) {
-        return api(number).ask("/cluster/layout").body();
+        return api(number).getPath("/cluster/layout").body();
     }
 
     private static void await(String what, Callable<Boolean> condition) {
@@ -283,7 +285,7 @@ class GrowingUnderLoadTest extends CliTest {
             NodeApi plain = NodeApi.onLoopback(nodes.node(id).port());
             return authority == null
                     ? plain
-                    : plain.overTls(authority.context(null)).withToken(token);
+                    : plain.overTls(authority.clientContext(null)).withToken(token);
         });
     }
 }

@@ -51,7 +51,7 @@ class CommandTaskTest {
         assertThat(task.advanced(0.5, 1L << 40).succeeded()).isTrue();
         assertThat(task.finish().succeeded()).isTrue();
         assertThat(reports).hasSize(1);
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 
     @Test

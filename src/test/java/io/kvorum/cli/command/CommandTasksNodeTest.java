@@ -65,7 +65,7 @@ class CommandTasksNodeTest {
         return "http://localhost:" + node.port() + path;
     }
 
-    private static Http.Answer report(String bearer, String body) {
+    private static Http.Response report(String bearer, String body) {
         return Http.post(url("/cluster/tasks"), body.replace('\'', '"'), AUTH, bearer);
     }
 
@@ -141,7 +141,7 @@ class CommandTasksNodeTest {
             {'id':3,'kind':'backup','address':'nobody'} | 400 | unknown field
             """)
     void bad_report_is_explained_and_not_shown(String body, int status, String explanation) {
-        Http.Answer answer = report(reader, body);
+        Http.Response answer = report(reader, body);
 
         assertThat(answer.status()).isEqualTo(status);
         assertThat(answer.json().getString("detail")).contains(explanation);

@@ -135,7 +135,7 @@ class LockCommandTest extends CliTest {
 
     @Test
     void a_cluster_that_is_away_is_no_reason_to_skip() {
-        lock("n --skip-if-held --server 127.0.0.1:" + FreePorts.some(1).get(0) + " --", "true")
+        lock("n --skip-if-held --server 127.0.0.1:" + FreePorts.allocate(1).get(0) + " --", "true")
                 .failed(5, "unavailable");
     }
 
@@ -169,7 +169,7 @@ class LockCommandTest extends CliTest {
     @Tag("medium")
     void the_lock_is_held_for_a_background_job_but_not_for_daemons() throws Exception {
         // Where the tests themselves run under nohup, all processes inherit its mark, and only setsid makes a daemon.
-        String nohup = Program.ignoresHangUps() ? "setsid" : "nohup";
+        String nohup = Program.ignoresSighup() ? "setsid" : "nohup";
         String script = "until_exists='until [ -e \"$0\" ]; do sleep 0.05; done';"
                 + " (setsid sh -c \"$until_exists\" \"$0.end\" & " + nohup
                 + " sh -c \"$until_exists\" \"$0.end\" &) > /dev/null 2>&1;"
@@ -222,7 +222,8 @@ class LockCommandTest extends CliTest {
 
     @Test
     void it_does_not_wait_for_a_node_that_was_never_there() {
-        lock("g --server 127.0.0.1:" + FreePorts.some(1).get(0) + " --", "true").failed(5, "unavailable");
+        lock("g --server 127.0.0.1:" + FreePorts.allocate(1).get(0) + " --", "true")
+                .failed(5, "unavailable");
     }
 
     @ParameterizedTest

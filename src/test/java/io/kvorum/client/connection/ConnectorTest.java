@@ -1,7 +1,7 @@
 package io.kvorum.client.connection;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.port.Names;
@@ -32,7 +32,7 @@ class ConnectorTest {
     /** The port must also be free at 127.0.0.1, which port 0 does not ensure. */
     private final HttpServer server = await(vertx.createHttpServer()
             .requestHandler(request -> request.response().end(request.getHeader("Host")))
-            .listen(FreePorts.some(1).get(0), "127.0.0.9"));
+            .listen(FreePorts.allocate(1).get(0), "127.0.0.9"));
 
     private final ManualClock clock = new ManualClock();
     private AddressCache cache;
@@ -64,7 +64,7 @@ class ConnectorTest {
     @ParameterizedTest
     @CsvSource({"0, 127.0.0.9", "200, 127.0.0.8"})
     void an_abandoned_request_counts_against_its_address_only_after_a_wait(long waitedMillis, String first) {
-        failure(
+        awaitFailure(
                 Future.future(abandoned -> vertx.runOnContext(now -> request("127.0.0.9", "127.0.0.8")
                         .compose(request -> {
                             clock.advanceMillis(waitedMillis);
@@ -80,7 +80,7 @@ class ConnectorTest {
 
     @Test
     void a_name_where_nobody_is_says_so() {
-        assertThat(failure(request("127.0.0.1", "0:0:0:0:0:0:0:1"), ConnectException.class))
+        assertThat(awaitFailure(request("127.0.0.1", "0:0:0:0:0:0:0:1"), ConnectException.class))
                 .hasMessageContaining(SystemMessages.connectionRefused());
     }
 }

@@ -93,6 +93,6 @@ class HealthChecksTest {
         assertThat(endpoints.inOrder()).containsExactly(A, B);
         watch.cancel();
         time.advance(200);
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 }

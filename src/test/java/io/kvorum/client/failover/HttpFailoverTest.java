@@ -1,7 +1,7 @@
 package io.kvorum.client.failover;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.BatchOutcome;
@@ -160,7 +160,7 @@ class HttpFailoverTest {
         for (long millis = 600; millis < 10_000; millis *= 2) {
             String prefix = "within" + millis + "ms";
             ListOptions brief = ListOptions.of(prefix).timeout(Duration.ofMillis(millis));
-            UnavailableException failure = failure(client.list(brief), UnavailableException.class);
+            UnavailableException failure = awaitFailure(client.list(brief), UnavailableException.class);
             if (Stream.of(first, second)
                     .anyMatch(node -> node.requests().stream()
                                     .filter(request -> request.contains(prefix))
@@ -175,16 +175,17 @@ class HttpFailoverTest {
     @Test
     void a_504_is_never_followed_by_a_second_write() {
         first.failWith(FailureCode.OUTCOME_UNKNOWN);
-        assertThat(failure(client.put("k", "v"), UnknownOutcomeException.class).status())
+        assertThat(awaitFailure(client.put("k", "v"), UnknownOutcomeException.class)
+                        .status())
                 .isEqualTo(504);
-        failure(client.delete("k"), UnknownOutcomeException.class);
+        awaitFailure(client.delete("k"), UnknownOutcomeException.class);
         assertThat(second.requests()).isEmpty();
     }
 
     @Test
     void an_internal_error_is_never_followed_by_a_second_write_but_by_a_second_read() {
         first.failWith(FailureCode.INTERNAL);
-        failure(client.put("k", "v"), UnknownOutcomeException.class);
+        awaitFailure(client.put("k", "v"), UnknownOutcomeException.class);
         assertThat(second.requests()).isEmpty();
         assertThat(await(client.get("k")).found()).isFalse();
         assertThat(second.requests()).hasSize(1);
@@ -193,7 +194,7 @@ class HttpFailoverTest {
     @Test
     void a_connection_lost_after_sending_leaves_a_write_unknown_and_moves_a_read_on() {
         first.override(request -> request.connection().close());
-        UnknownOutcomeException lost = failure(client.put("k", "v"), UnknownOutcomeException.class);
+        UnknownOutcomeException lost = awaitFailure(client.put("k", "v"), UnknownOutcomeException.class);
         assertThat(lost.code()).contains(FailureCode.OUTCOME_UNKNOWN);
         assertThat(lost.requestId()).isPresent();
         assertThat(second.requests()).isEmpty();
@@ -210,7 +211,7 @@ class HttpFailoverTest {
             request.response().putHeader("Content-Length", "1000").write("{\"key\":");
             request.connection().close();
         });
-        failure(client.put("k", "v"), UnknownOutcomeException.class);
+        awaitFailure(client.put("k", "v"), UnknownOutcomeException.class);
         assertThat(second.requests()).isEmpty();
 
         KvClient fresh = KvClient.http(vertx, KvClientOptions.of(first.endpoint(), second.endpoint()));
@@ -241,7 +242,7 @@ class HttpFailoverTest {
     @Test
     void an_upload_that_was_too_slow_may_be_repeated_and_is_not_by_itself() {
         first.failWith(FailureCode.REQUEST_TIMEOUT);
-        UnavailableException slow = failure(client.put("k", "v"), UnavailableException.class);
+        UnavailableException slow = awaitFailure(client.put("k", "v"), UnavailableException.class);
         assertThat(slow.code()).contains(FailureCode.REQUEST_TIMEOUT);
         assertThat(second.requests()).isEmpty();
     }
@@ -273,7 +274,7 @@ class HttpFailoverTest {
     void when_no_node_can_be_reached_the_failure_names_each() {
         first.stop();
         second.stop();
-        UnavailableException failed = failure(client.put("k", "v"), UnavailableException.class);
+        UnavailableException failed = awaitFailure(client.put("k", "v"), UnavailableException.class);
         assertThat(failed.code()).contains(FailureCode.UNAVAILABLE);
         assertThat(failed.status()).isZero();
         assertThat(failed).hasMessageContaining(first.endpoint()).hasMessageContaining(second.endpoint());
@@ -283,15 +284,15 @@ class HttpFailoverTest {
     void what_a_node_said_is_told_rather_than_that_another_was_away() {
         first.failWith(FailureCode.WRITE_QUORUM_UNAVAILABLE);
         second.stop();
-        UnavailableException failed = failure(client.put("k", "v"), UnavailableException.class);
+        UnavailableException failed = awaitFailure(client.put("k", "v"), UnavailableException.class);
         assertThat(failed.code()).contains(FailureCode.WRITE_QUORUM_UNAVAILABLE);
     }
 
     @Test
     void a_rejected_request_is_not_offered_to_another_node() {
         first.failWith(FailureCode.INVALID_QUORUM);
-        failure(client.put("k", "v"), RejectedException.class);
-        failure(client.get("k"), RejectedException.class);
+        awaitFailure(client.put("k", "v"), RejectedException.class);
+        awaitFailure(client.get("k"), RejectedException.class);
         assertThat(second.requests()).isEmpty();
     }
 
@@ -325,7 +326,7 @@ class HttpFailoverTest {
 
         second.override(gateway(status));
         for (Future<?> call : List.of(client.get("k"), client.take("k"), client.expire("k", Duration.ofDays(1)))) {
-            UnavailableException outage = failure(call, UnavailableException.class);
+            UnavailableException outage = awaitFailure(call, UnavailableException.class);
             assertThat(outage.code()).isEmpty();
             assertThat(outage).hasMessageContaining(status + " from a server that is not a Kvorum node");
         }
@@ -335,7 +336,7 @@ class HttpFailoverTest {
     @ValueSource(ints = {202, 408, 503})
     void a_write_that_a_proxy_may_have_passed_on_is_not_sent_again(int status) {
         first.override(gateway(status));
-        failure(client.put("k", "v"), UnknownOutcomeException.class);
+        awaitFailure(client.put("k", "v"), UnknownOutcomeException.class);
         assertThat(second.requests()).isEmpty();
         await(client.put("k", "v"));
     }

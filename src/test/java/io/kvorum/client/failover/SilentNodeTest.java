@@ -1,7 +1,7 @@
 package io.kvorum.client.failover;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.FakeHttpNode;
@@ -48,7 +48,7 @@ class SilentNodeTest {
     }
 
     private <E extends Throwable> E failureOf(Future<?> call, Class<E> type) {
-        return failure(time.complete(call), type);
+        return awaitFailure(time.complete(call), type);
     }
 
     private void writeUntil(KvClient writer, BooleanSupplier condition) {

@@ -1,6 +1,6 @@
 package io.kvorum.client.http;
 
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.FakeHttpNode;
@@ -35,9 +35,10 @@ class ChangedKeyTest {
         node.override(request -> request.response().end("{\"key\":\"b\",\"value\":\"of b\"}"));
         KvClient client = KvClient.http(vertx, KvClientOptions.of(node.endpoint()));
 
-        assertThat(failure(client.get("a/../b"), RejectedException.class)).hasMessageContaining("read the key \"b\"");
-        assertThat(failure(client.put("a/../b", "v"), UnknownOutcomeException.class))
+        assertThat(awaitFailure(client.get("a/../b"), RejectedException.class))
+                .hasMessageContaining("read the key \"b\"");
+        assertThat(awaitFailure(client.put("a/../b", "v"), UnknownOutcomeException.class))
                 .hasMessageContaining("wrote the key \"b\"");
-        failure(client.delete("a/../b"), UnknownOutcomeException.class);
+        awaitFailure(client.delete("a/../b"), UnknownOutcomeException.class);
     }
 }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class DetachedAnswersTest {
     private static final QuorumResult EVIDENCE = new QuorumResult(3, 2, 3, List.of("node1", "node2"), true);
     private static final Versioned ENDING =
-            Versions.ending("k", "node1@1", 1, "two\nlines", 1_000).versioned();
+            Versions.expiring("k", "node1@1", 1, "two\nlines", 1_000).versioned();
     private static final String ETAG = "\"node1@1:1\"";
 
     private static Buffer detached(ReadAnswer read) {

@@ -83,7 +83,7 @@ class FastAnswersTest {
     void the_usual_answers_of_a_node_are_plain() {
         Versioned lasting = Versions.after(Versions.first("k", "node1@1", 1, "old"), "node2@1", 2, "v")
                 .versioned();
-        Versioned ending = Versions.ending("k", "node1@1", 1, "v", 1_000).versioned();
+        Versioned ending = Versions.expiring("k", "node1@1", 1, "v", 1_000).versioned();
 
         assertThat(List.of(found(lasting), found(ending), written(lasting, false), written(ending, true)))
                 .allMatch(body -> assertAsByTheParser(answer(body, null)));
@@ -132,7 +132,7 @@ class FastAnswersTest {
         for (int i = random.nextInt(4); i > 0; i--) {
             String key = RandomRecords.key(random);
             Versioned state =
-                    i == 2 ? Versions.ending("k", "node1@1", 1, "v", 1_000).versioned() : holding(anyValue(random));
+                    i == 2 ? Versions.expiring("k", "node1@1", 1, "v", 1_000).versioned() : holding(anyValue(random));
             entries.add(
                     hasDelimiter && random.nextBoolean() ? ListEntry.ofPrefix(key) : ListEntry.of(key, state, values));
         }

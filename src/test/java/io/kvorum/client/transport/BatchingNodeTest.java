@@ -1,7 +1,7 @@
 package io.kvorum.client.transport;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.AddOptions;
@@ -71,7 +71,7 @@ class BatchingNodeTest {
 
     /** The ids of requests tell which calls shared one. */
     private static String requestId(Future<?> refused) {
-        return failure(refused, KvClientException.class).requestId().orElseThrow();
+        return awaitFailure(refused, KvClientException.class).requestId().orElseThrow();
     }
 
     /** Makes the calls in one turn of the client's event loop, so that all but the first wait together. */
@@ -120,8 +120,9 @@ class BatchingNodeTest {
 
         assertThat(await(Future.all(calls.subList(0, 6))).list())
                 .containsExactly("v", true, -7L, "deleted", Value.text("w"), false);
-        assertThat(failure(calls.get(6), ConditionFailedException.class).etag()).isNotNull();
-        failure(calls.get(7), RejectedException.class);
+        assertThat(awaitFailure(calls.get(6), ConditionFailedException.class).etag())
+                .isNotNull();
+        awaitFailure(calls.get(7), RejectedException.class);
         assertThat(requestId(calls.get(6))).isEqualTo(requestId(calls.get(7)));
     }
 

@@ -1,7 +1,7 @@
 package io.kvorum.client.transport;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.ConditionFailedException;
@@ -186,8 +186,8 @@ class BatchingTest {
                         + "," + failed(4, FailureCode.NOT_FOUND) + "]");
 
         await(notApplied);
-        failure(unknown, UnknownOutcomeException.class);
-        failure(refused, ConditionFailedException.class);
+        awaitFailure(unknown, UnknownOutcomeException.class);
+        awaitFailure(refused, ConditionFailedException.class);
         assertThat(await(absent).found()).isFalse();
         assertThat(second.requests()).containsExactly("PUT /kv/a");
     }
@@ -208,7 +208,8 @@ class BatchingTest {
             default -> response.end("{\"error\":" + FakeStore.problem(FailureCode.OVERLOADED) + "}");
         }
 
-        assertThat(failure(lost, UnknownOutcomeException.class).requestId()).contains(batch.getHeader("X-Request-Id"));
+        assertThat(awaitFailure(lost, UnknownOutcomeException.class).requestId())
+                .contains(batch.getHeader("X-Request-Id"));
         await(read);
         assertThat(second.requests()).containsExactly("GET /kv/c");
     }
@@ -219,7 +220,7 @@ class BatchingTest {
         Future<PutResult> write = client.put("a", "1");
         Future<GetResult> read = client.get("b");
         release().response().setStatusCode(502).end("Bad Gateway");
-        assertThat(failure(write, UnknownOutcomeException.class).status()).isEqualTo(502);
+        assertThat(awaitFailure(write, UnknownOutcomeException.class).status()).isEqualTo(502);
         await(read);
         assertThat(second.requests()).containsExactly("GET /kv/b");
     }
@@ -247,7 +248,7 @@ class BatchingTest {
                 .setStatusCode(401)
                 .end(FakeStore.problem(FailureCode.UNAUTHENTICATED).encode());
         puts.forEach(put ->
-                assertThat(failure(put, RejectedException.class).status()).isEqualTo(401));
+                assertThat(awaitFailure(put, RejectedException.class).status()).isEqualTo(401));
     }
 
     @ParameterizedTest
@@ -445,7 +446,7 @@ class BatchingTest {
         client.put("a", "1");
         client.put("b", "1");
         Future<PutResult> late = client.put("late", Value.text("1"), PutOptions.DEFAULT.timeout(Duration.ofMillis(20)));
-        failure(late, UnavailableException.class);
+        awaitFailure(late, UnavailableException.class);
         assertThat(keys(release())).containsExactly("a", "b");
     }
 
@@ -477,7 +478,7 @@ class BatchingTest {
         hold();
         List<Future<PutResult>> puts = List.of(client.put("a", "1"), client.put("b", "1"));
         client.close();
-        puts.forEach(put -> failure(put, UnavailableException.class));
+        puts.forEach(put -> awaitFailure(put, UnavailableException.class));
     }
 
     @Test
@@ -489,7 +490,7 @@ class BatchingTest {
         release()
                 .response()
                 .end("[" + done(1, "a").replace("\"v\"", "\"" + "v".repeat(500) + "\"") + "," + done(2, "b") + "]");
-        assertThat(failure(tooLong, UnknownOutcomeException.class)).hasMessageContaining("limit of 100 bytes");
+        assertThat(awaitFailure(tooLong, UnknownOutcomeException.class)).hasMessageContaining("limit of 100 bytes");
         await(other);
     }
 

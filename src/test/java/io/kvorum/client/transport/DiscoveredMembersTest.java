@@ -90,7 +90,7 @@ class DiscoveredMembersTest {
     private void readKeys() {
         assertThat(IntStream.range(0, 60)
                         .mapToObj(i -> KvRequest.get("key" + i, GetOptions.DEFAULT))
-                        .map(get -> await(transport.sendOfKey(get, HttpCall.Answer::status))))
+                        .map(get -> await(transport.sendKeyRequest(get, HttpCall.Answer::status))))
                 .containsOnly(404);
     }
 
@@ -166,12 +166,17 @@ class DiscoveredMembersTest {
         start(vertx, 2);
         awaitEndpoints(2);
         Endpoint member = Endpoint.parse(nodes.get(1).endpoint());
-        assertThat(awaitOnContext(vertx, () -> transport.pools().probeBeforeCall(member)).status()).isEqualTo(200);
+        assertThat(awaitOnContext(vertx, () -> transport.pools().probeBeforeCall(member))
+                        .status())
+                .isEqualTo(200);
 
         identify(nodes.get(1), "theirs");
 
-        assertThat(awaitOnContext(
-                        vertx, () -> transport.pools().probeBeforeCall(member).map("passed").otherwise(Throwable::getMessage)))
+        assertThat(awaitOnContext(vertx, () -> transport
+                        .pools()
+                        .probeBeforeCall(member)
+                        .map("passed")
+                        .otherwise(Throwable::getMessage)))
                 .contains("does not identify itself");
     }
 

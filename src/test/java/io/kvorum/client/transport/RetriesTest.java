@@ -139,7 +139,7 @@ class RetriesTest {
     }
 
     private <E extends Throwable> E failure(Future<?> call, Class<E> type) {
-        return Futures.failure(time.complete(call), type);
+        return Futures.awaitFailure(time.complete(call), type);
     }
 
     private void script(Consumer<Sent> atFirst, Consumer<Sent> atSecond) {

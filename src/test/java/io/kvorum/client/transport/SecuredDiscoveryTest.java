@@ -41,7 +41,7 @@ class SecuredDiscoveryTest {
         try (TestNodes nodes = new TestNodes(directory.resolve("data"))
                 .withDefaultTimers()
                 .with(accounts.setting())
-                .withOwn(id -> authority.settings("optional", authority.node(id)))) {
+                .withPerNode(id -> authority.settings("optional", authority.node(id)))) {
             nodes.add(IDS.toArray(String[]::new));
             patiently.until(() -> IDS.stream()
                     .map(id -> Http.get(nodes.url(id, "/cluster/ranges"), "Authorization", shop))
@@ -63,7 +63,7 @@ class SecuredDiscoveryTest {
             assertThat(transport.endpoints().all()).allMatch(Endpoint::ssl);
             KvRequest get = KvRequest.get("shop/key", GetOptions.DEFAULT);
             patiently.until(() ->
-                    await(transport.sendOfKey(get, HttpCall.Answer::status).otherwise(0)) == 404);
+                    await(transport.sendKeyRequest(get, HttpCall.Answer::status).otherwise(0)) == 404);
             await(transport.close());
         }
     }

@@ -66,10 +66,10 @@ class SlowLineTest {
     void a_response_is_on_time_while_it_moves_fast_enough_for_its_deadline() {
         Download download = new Download(FILE, 0);
         long second = MILLISECONDS.toNanos(1_000);
-        assertThat(download.fillsLine()).isFalse();
+        assertThat(download.saturatesLink()).isFalse();
         download.arrived(FILE / 3, second);
 
-        assertThat(download.fillsLine()).isTrue();
+        assertThat(download.saturatesLink()).isTrue();
         assertThat(download.isOnTime(second, 2_100)).isTrue();
         assertThat(download.isOnTime(second, 1_900)).isFalse();
         assertThat(download.isOnTime(2 * second, 60_000)).isFalse();

@@ -107,7 +107,7 @@ class PacingTest {
         Pacing pacing = new Pacing(entropy);
         for (int update = 0; update < 100; update++) {
             assertThat(pacing.takePauseMillis(now(), TIMEOUT_MILLIS)).isZero();
-            pacing.won(now(), time.nanosIn(100));
+            pacing.won(now(), time.deadlineAfter(100));
             time.advance(150);
         }
     }
@@ -119,10 +119,10 @@ class PacingTest {
         for (int update = 0; update < 100; update++) {
             assertThat(pacing.takePauseMillis(now(), TIMEOUT_MILLIS)).isZero();
             if (update % updatesPerConflict == 0) {
-                pacing.lost(now(), time.nanosIn(attemptMillis));
+                pacing.lost(now(), time.deadlineAfter(attemptMillis));
                 time.advance(attemptMillis);
             }
-            pacing.won(now(), time.nanosIn(attemptMillis));
+            pacing.won(now(), time.deadlineAfter(attemptMillis));
             time.advance(attemptMillis + idleMillis);
         }
     }
@@ -135,8 +135,8 @@ class PacingTest {
             long pauseMillis = pacing.takePauseMillis(now(), TIMEOUT_MILLIS);
             longestMillis = Math.max(longestMillis, pauseMillis);
             time.advance(pauseMillis);
-            pacing.lost(now(), time.nanosIn(10));
-            pacing.won(time.nanosIn(10), time.nanosIn(20));
+            pacing.lost(now(), time.deadlineAfter(10));
+            pacing.won(time.deadlineAfter(10), time.deadlineAfter(20));
             time.advance(40);
         }
 

@@ -1,7 +1,7 @@
 package io.kvorum.client.update;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.KvClient;
@@ -148,7 +148,7 @@ class UpdateQueuesTest {
         Future<Value> looking = update(Future::succeededFuture);
         open();
 
-        failure(lost, UnknownOutcomeException.class);
+        awaitFailure(lost, UnknownOutcomeException.class);
         assertThat(await(looking).asText()).isEqualTo("b");
     }
 
@@ -172,7 +172,7 @@ class UpdateQueuesTest {
         open();
 
         await(first);
-        failure(throwing, IllegalStateException.class);
+        awaitFailure(throwing, IllegalStateException.class);
         assertThat(await(last).asText()).isEqualTo("ab");
     }
 
@@ -183,7 +183,8 @@ class UpdateQueuesTest {
                 onContext(() -> start(Duration.ofMillis(1), before -> Future.succeededFuture(Value.text("late"))));
         Future<Value> last = append("b");
 
-        assertThat(failure(late, UnavailableException.class).codeText()).isEqualTo(FailureCode.DEADLINE_EXPIRED.code());
+        assertThat(awaitFailure(late, UnavailableException.class).codeText())
+                .isEqualTo(FailureCode.DEADLINE_EXPIRED.code());
         open();
         await(first);
         assertThat(await(last).asText()).isEqualTo("ab");
@@ -197,7 +198,7 @@ class UpdateQueuesTest {
         Future<Value> impatient =
                 onContext(() -> start(Duration.ofMillis(100), before -> Future.succeededFuture(Value.text("b"))));
 
-        failure(impatient, UnavailableException.class);
+        awaitFailure(impatient, UnavailableException.class);
         assertThat(writes).hasValue(1);
         deliver();
         assertThat(await(slow).asText()).isEqualTo("a");
@@ -269,7 +270,8 @@ class UpdateQueuesTest {
                 .toList());
 
         assertThat(waiting).noneMatch(Future::isComplete);
-        assertThat(failure(take.get(), UnavailableException.class).codeText()).isEqualTo(FailureCode.OVERLOADED.code());
+        assertThat(awaitFailure(take.get(), UnavailableException.class).codeText())
+                .isEqualTo(FailureCode.OVERLOADED.code());
         assertThat(queues.take("other", 0, 1, 1).succeeded()).isTrue();
         assertThat(first.end(null, Update.Outcome.NONE)).isTrue();
         assertThat(take.get().isComplete()).isFalse();

@@ -1,7 +1,7 @@
 package io.kvorum.client.update;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -103,8 +103,8 @@ class UpdateTest {
         for (Consumer<HttpServerRequest> answer : unknown) {
             writes.clear();
             answerWrites(answer);
-            failure(client.update("k", UpdateTest::append), UnknownOutcomeException.class);
-            failure(client.update("k", value -> null), UnknownOutcomeException.class);
+            awaitFailure(client.update("k", UpdateTest::append), UnknownOutcomeException.class);
+            awaitFailure(client.update("k", value -> null), UnknownOutcomeException.class);
             assertThat(writes).hasSize(2);
         }
     }
@@ -112,7 +112,7 @@ class UpdateTest {
     @Test
     void a_refusal_that_would_come_again_ends_it() {
         answerWrites(request -> refuse(request, FailureCode.NEEDS_LWW));
-        failure(client.update("k", UpdateTest::append), ConflictException.class);
+        awaitFailure(client.update("k", UpdateTest::append), ConflictException.class);
         assertThat(writes).hasSize(1);
     }
 
@@ -126,7 +126,7 @@ class UpdateTest {
                 "k",
                 before -> Future.succeededFuture(append(before)),
                 PutOptions.DEFAULT);
-        assertThat(failure(brief.run(), ConditionFailedException.class).retryable())
+        assertThat(awaitFailure(brief.run(), ConditionFailedException.class).retryable())
                 .isFalse();
     }
 
@@ -134,7 +134,7 @@ class UpdateTest {
     void nothing_is_written_when_the_function_throws_or_returns_its_argument() {
         answerWrites(this::succeed);
         assertThat(await(client.update("k", value -> value)).asText()).isEqualTo("v");
-        failure(client.update("k", value -> Value.json(value.asText())), IllegalArgumentException.class);
+        awaitFailure(client.update("k", value -> Value.json(value.asText())), IllegalArgumentException.class);
         assertThat(writes).isEmpty();
     }
 
@@ -144,7 +144,7 @@ class UpdateTest {
         assertThatIllegalArgumentException().isThrownBy(() -> client.remove("k", null));
         assertThatIllegalArgumentException().isThrownBy(() -> client.remove("k", ""));
         nodes.get(0).store("k", "v");
-        assertThat(failure(client.update("k", UpdateTest::append), RejectedException.class))
+        assertThat(awaitFailure(client.update("k", UpdateTest::append), RejectedException.class))
                 .hasMessageContaining("ETag");
         assertThat(nodes.get(0).requests()).hasSize(1);
     }

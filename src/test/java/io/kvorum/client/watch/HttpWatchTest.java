@@ -1,7 +1,7 @@
 package io.kvorum.client.watch;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.ConflictException;
@@ -171,7 +171,7 @@ class HttpWatchTest {
         String error = FakeStore.problem(FailureCode.FORBIDDEN).encode();
         first.next().raw("event: delete\ndata: {\"key\":\"app/a\"}\n\nevent: error\ndata: " + error + "\n\n");
 
-        assertThat(failure(heard.end(), RejectedException.class).code()).contains(FailureCode.FORBIDDEN);
+        assertThat(awaitFailure(heard.end(), RejectedException.class).code()).contains(FailureCode.FORBIDDEN);
         heard.expect("DELETE app/a");
         assertThat(second.isIdle()).isTrue();
     }
@@ -181,7 +181,8 @@ class HttpWatchTest {
         HeardEvents heard = watch(APP.timeout(Duration.ofMillis(1)));
         first.next().refuse(FailureCode.TOO_MANY_FOLLOWERS);
         second.next().raw("retry: 1000\n\n").breakOff();
-        assertThat(failure(heard.end(), UnavailableException.class).code()).contains(FailureCode.TOO_MANY_FOLLOWERS);
+        assertThat(awaitFailure(heard.end(), UnavailableException.class).code())
+                .contains(FailureCode.TOO_MANY_FOLLOWERS);
     }
 
     @Test
@@ -192,7 +193,7 @@ class HttpWatchTest {
         first.next().refuseParameter("wait");
 
         for (Future<?> refused : List.of(heard.end(), read)) {
-            ConflictException failure = failure(refused, ConflictException.class);
+            ConflictException failure = awaitFailure(refused, ConflictException.class);
             assertThat(failure.code()).contains(FailureCode.LEVEL_NOT_REACHED);
             assertThat(failure).hasMessageContaining("Upgrade all nodes");
         }
@@ -212,7 +213,7 @@ class HttpWatchTest {
         assertThat(renewed.header("Authorization")).isEqualTo("Bearer new");
         renewed.error(FailureCode.UNAUTHENTICATED);
         first.next().refuse(FailureCode.UNAUTHENTICATED);
-        assertThat(failure(heard.end(), RejectedException.class).status()).isEqualTo(401);
+        assertThat(awaitFailure(heard.end(), RejectedException.class).status()).isEqualTo(401);
     }
 
     @Test
@@ -251,7 +252,7 @@ class HttpWatchTest {
         use(both.maxAnswerBytes(100));
         HeardEvents heard = watch(APP);
         first.next().raw("data: " + "x".repeat(101));
-        assertThat(failure(heard.end(), RejectedException.class)).hasMessageContaining("maxAnswerBytes");
+        assertThat(awaitFailure(heard.end(), RejectedException.class)).hasMessageContaining("maxAnswerBytes");
     }
 
     @Test

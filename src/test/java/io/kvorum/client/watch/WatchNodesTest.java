@@ -1,7 +1,7 @@
 package io.kvorum.client.watch;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.GetOptions;
@@ -72,7 +72,7 @@ class WatchNodesTest {
 
         HeardEvents foreign =
                 new HeardEvents(client.watch(WatchOptions.ofKey("other").since(id)));
-        assertThat(failure(foreign.end(), RejectedException.class).code()).contains(FailureCode.INVALID_REQUEST);
+        assertThat(awaitFailure(foreign.end(), RejectedException.class).code()).contains(FailureCode.INVALID_REQUEST);
         await(client.close());
         await(heard.end());
     }

@@ -346,7 +346,7 @@ class JwtsTest {
                 "jwt.audience=store");
     }
 
-    private static RawHttp.Answer metrics(ApiFixture api, String token) {
+    private static RawHttp.Response metrics(ApiFixture api, String token) {
         return api.sendBytes("GET", "/metrics", null, "Authorization", "Bearer " + token);
     }
 
@@ -359,7 +359,7 @@ class JwtsTest {
                     "not_yet_valid", signed(rsa, claims().put("nbf", clock.wallMillis() / 1_000)));
             tokens.forEach((fault, token) -> {
                 for (int i = 0; i < 40; i++) {
-                    RawHttp.Answer answer = metrics(api, token);
+                    RawHttp.Response answer = metrics(api, token);
                     assertThat(answer.status()).isEqualTo(401);
                     assertThat(answer.header("WWW-Authenticate")).isEqualTo(INVALID_TOKEN);
                     assertThat(answer.json().getString("tokenFault")).isEqualTo(fault);
@@ -398,7 +398,7 @@ class JwtsTest {
             assertThat(metrics(api, signed(rsa, claims().put("sub", SERVICE_ACCOUNT + "cart")))
                             .text())
                     .contains("Account \\\"cart\\\" does not have monitor permission");
-            RawHttp.Answer revoked = metrics(api, signed(rsa, claims().put("sub", SERVICE_ACCOUNT + "old")));
+            RawHttp.Response revoked = metrics(api, signed(rsa, claims().put("sub", SERVICE_ACCOUNT + "old")));
             assertThat(revoked.text()).contains("Account \\\"old\\\" has been revoked");
             assertThat(revoked.header("WWW-Authenticate")).isEqualTo(INVALID_TOKEN);
         }

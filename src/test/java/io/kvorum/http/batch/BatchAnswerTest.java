@@ -231,7 +231,7 @@ class BatchAnswerTest {
     @Test
     void an_answer_that_memory_has_no_room_for_fails_alone() {
         BatchAnswer batch = batch("limits.valueBytes=1000000");
-        admission.bodies().takeForAnswer(BODY_BYTES, true);
+        admission.bodies().reserveForResponse(BODY_BYTES, true);
         Future<Answer> answer = batch.run(new Reads(2));
         asked.get(0).complete(ApiFixture.read("k0", ApiFixture.text("x".repeat(100_000))));
         asked.get(1).complete(value("k1"));
@@ -239,6 +239,6 @@ class BatchAnswerTest {
                 new String(answer.result().parts().get(0), UTF_8).lines().toList();
         assertThat(lines.get(0)).contains(FailureCode.OVERLOADED.code());
         assertThat(lines.get(1)).contains(VALUE);
-        assertThat(admission.bodies().taken()).isEqualTo(BODY_BYTES);
+        assertThat(admission.bodies().reservedBytes()).isEqualTo(BODY_BYTES);
     }
 }

@@ -63,13 +63,13 @@ class BatchRoutesTest {
         return Future.succeededFuture(ApiFixture.written(write.key(), state));
     }
 
-    private static JsonArray array(RawHttp.Answer answer) {
+    private static JsonArray array(RawHttp.Response answer) {
         assertThat(answer.status()).as(answer.text()).isEqualTo(200);
         assertThat(answer.header("Content-Type")).isEqualTo("application/json");
         return new JsonArray(answer.text());
     }
 
-    private static List<JsonObject> lines(RawHttp.Answer answer) {
+    private static List<JsonObject> lines(RawHttp.Response answer) {
         assertThat(answer.status()).as(answer.text()).isEqualTo(200);
         assertThat(answer.header("Content-Type")).isEqualTo(LINES + "; charset=utf-8");
         return answer.text().lines().map(JsonObject::new).toList();
@@ -79,7 +79,7 @@ class BatchRoutesTest {
         return answers.stream().map(answer -> answer.getInteger("status")).toList();
     }
 
-    private static void assertRefused(RawHttp.Answer answer, int status, String detail) {
+    private static void assertRefused(RawHttp.Response answer, int status, String detail) {
         assertThat(answer.status()).as(answer.text()).isEqualTo(status);
         assertThat(answer.json().getString("detail")).contains(detail);
         assertThat(api.asked).isEmpty();
@@ -348,7 +348,7 @@ class BatchRoutesTest {
         }
         await().until(() -> api.admission.requests() == 0);
         assertThat(STORED).containsOnlyKeys("a");
-        assertThat(api.admission.bodies().taken()).isZero();
+        assertThat(api.admission.bodies().reservedBytes()).isZero();
     }
 
     @Test
@@ -363,8 +363,8 @@ class BatchRoutesTest {
             client.write(opened() + chunk("{\"key\":\"a\",\"value\":\"1\"}\n"));
             await().until(() -> !impatient.asked.isEmpty());
             impatient.clock.resume();
-            RawHttp.Answer answer = client.read();
-            assertThat(answer.whole()).isFalse();
+            RawHttp.Response answer = client.read();
+            assertThat(answer.isComplete()).isFalse();
             List<JsonObject> lines = answer.text().lines().map(JsonObject::new).toList();
             assertThat(lines.get(0).getInteger("status")).isEqualTo(200);
             assertThat(lines.get(1).getJsonObject("error").getString("code")).isEqualTo("request_timeout");
@@ -378,6 +378,6 @@ class BatchRoutesTest {
         List<JsonObject> answers = lines(api.sendBody("POST", "/kv", line.repeat(1_000), "Content-Type", LINES));
         assertThat(answers).hasSize(1_000).allMatch(answer -> answer.getInteger("status") == 200);
         // The client can have the last line before the server has seen its write complete.
-        await().until(() -> api.admission.bodies().taken() == 0);
+        await().until(() -> api.admission.bodies().reservedBytes() == 0);
     }
 }

@@ -52,7 +52,7 @@ class ClusterRoutesTest {
         api.storage = message -> Future.succeededFuture(new Stats(42));
     }
 
-    private static void assertProblem(RawHttp.Answer answer, int status, String code) {
+    private static void assertProblem(RawHttp.Response answer, int status, String code) {
         assertThat(answer.status()).as(answer.text()).isEqualTo(status);
         assertThat(answer.header("Content-Type")).isEqualTo("application/problem+json");
         assertThat(answer.json().getString("code")).isEqualTo(code);
@@ -60,7 +60,7 @@ class ClusterRoutesTest {
 
     @Test
     void nodes_shows_every_member() {
-        RawHttp.Answer answer = api.send("GET", "/cluster/nodes");
+        RawHttp.Response answer = api.send("GET", "/cluster/nodes");
         assertThat(answer.status()).isEqualTo(200);
         assertThat(answer.json())
                 .isEqualTo(new JsonObject()
@@ -95,12 +95,12 @@ class ClusterRoutesTest {
 
     @Test
     void join_and_leave_answer_with_the_members() {
-        RawHttp.Answer joined =
+        RawHttp.Response joined =
                 api.sendBody("POST", "/cluster/join", "{\"id\":\"node4\",\"address\":\"localhost:8083\"}");
         assertThat(joined.status()).isEqualTo(200);
         assertThat(joined.json().getJsonArray("nodes")).hasSize(2);
         assertThat(api.lastAsked(Join.class).member()).hasToString("node4=localhost:8083");
-        RawHttp.Answer left = api.sendBody("POST", "/cluster/leave", "{\"id\":\"node4\"}");
+        RawHttp.Response left = api.sendBody("POST", "/cluster/leave", "{\"id\":\"node4\"}");
         assertThat(left.status()).isEqualTo(200);
         assertThat(api.lastAsked(Leave.class)).isEqualTo(new Leave("node4", true));
     }
@@ -199,7 +199,7 @@ class ClusterRoutesTest {
                 "/cluster/leave?x=1 | {\"id\":\"n\"} | query parameter \"x\"",
             })
     void bad_changes_are_refused_with_the_expected_form(String path, String body, String expected) {
-        RawHttp.Answer answer = api.sendBody("POST", path, body);
+        RawHttp.Response answer = api.sendBody("POST", path, body);
         assertProblem(answer, 400, "invalid_request");
         assertThat(answer.json().getString("detail")).contains(expected);
         assertThat(api.asked).isEmpty();
@@ -240,7 +240,7 @@ class ClusterRoutesTest {
         ClusterView two = api.view();
         Ring ring = Rings.of(1, List.of("node1", "node2", "node3", "node4", "node5"), 150);
         ClusterView five = new ClusterView(
-                "kvorum", two.topology(), two.members(), List.of(), new Layout(ring, Rings.USUAL), null);
+                "kvorum", two.topology(), two.members(), List.of(), new Layout(ring, Rings.DEFAULT_QUORUM), null);
         KeyRanges ranges = KeyRanges.parse(new JsonObject(Buffer.buffer(ClusterJson.ranges(five))).getString("ranges"));
         assertThat(ranges.share()).isBetween(0.4, 0.8);
         assertThat(IntStream.range(0, 200).mapToObj(i -> "k" + i))
@@ -262,7 +262,7 @@ class ClusterRoutesTest {
 
     @Test
     void health_tells_all_about_the_node() {
-        RawHttp.Answer answer = api.send("GET", "/health");
+        RawHttp.Response answer = api.send("GET", "/health");
         assertThat(answer.status()).isEqualTo(200);
         assertThat(answer.json())
                 .isEqualTo(new JsonObject()
@@ -287,21 +287,21 @@ class ClusterRoutesTest {
     @Test
     void serving_tells_why_not() {
         api.status = HealthSource.Status.STARTING;
-        RawHttp.Answer starting = api.send("GET", "/health/serving");
+        RawHttp.Response starting = api.send("GET", "/health/serving");
         assertProblem(starting, 503, "not_ready");
         assertThat(starting.json().getString("stage")).isEqualTo("starting");
         api.status = HealthSource.Status.UP;
         assertThat(api.send("GET", "/health/serving").json().getString("stage")).isEqualTo("unreached");
         Topology both = api.topology;
         api.topology = both.leave("node2");
-        RawHttp.Answer alone = api.send("GET", "/health/serving");
+        RawHttp.Response alone = api.send("GET", "/health/serving");
         api.topology = both;
         assertThat(alone.json()).isEqualTo(new JsonObject().put("status", "up").put("serving", true));
     }
 
     @Test
     void metrics_come_in_the_format_of_prometheus() {
-        RawHttp.Answer answer = api.send("GET", "/metrics");
+        RawHttp.Response answer = api.send("GET", "/metrics");
         assertThat(answer.header("Content-Type")).isEqualTo("text/plain; version=0.0.4; charset=utf-8");
         assertThat(answer.text()).contains("# TYPE kvorum_http_connections gauge");
     }

@@ -95,7 +95,7 @@ class LayoutRoutesTest {
                 "{\"members\":[\"a b\"]} | A node id must be",
             })
     void bad_bodies_are_refused_with_the_expected_form(String body, String expected) {
-        RawHttp.Answer answer = api.sendBody("POST", "/cluster/layout", body);
+        RawHttp.Response answer = api.sendBody("POST", "/cluster/layout", body);
 
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.json().getString("detail")).contains(expected);

@@ -27,7 +27,7 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.http.ApiFixture;
 import io.kvorum.protocol.DigestsCodec;
 import io.kvorum.protocol.FetchCodec;
-import io.kvorum.protocol.FetchCodec.Asked;
+import io.kvorum.protocol.FetchCodec.FetchItem;
 import io.kvorum.protocol.ForwardCodec;
 import io.kvorum.protocol.PurgeCodec;
 import io.kvorum.quorum.QuorumLevel;
@@ -96,20 +96,20 @@ class InternalRoutesTest {
         return lines.toString();
     }
 
-    private static RawHttp.Answer replicate(String body, String... headers) {
+    private static RawHttp.Response replicate(String body, String... headers) {
         List<String> all = new ArrayList<>(List.of("Content-Type", NDJSON, CLUSTER, "kvorum"));
         all.addAll(List.of(headers));
         return api.sendBody("POST", "/internal/replicate", body, all.toArray(new String[0]));
     }
 
-    private static void assertProblem(RawHttp.Answer answer, int status, String code) {
+    private static void assertProblem(RawHttp.Response answer, int status, String code) {
         assertThat(answer.status()).as(answer.text()).isEqualTo(status);
         assertThat(answer.header("Content-Type")).isEqualTo("application/problem+json");
         assertThat(answer.json().getString("code")).isEqualTo(code);
         assertCarriesTheNodesSide(answer);
     }
 
-    private static void assertCarriesTheNodesSide(RawHttp.Answer answer) {
+    private static void assertCarriesTheNodesSide(RawHttp.Response answer) {
         assertThat(answer.header("X-Kvorum-Node")).isEqualTo("node1");
         assertThat(answer.header("X-Kvorum-Epoch")).isEqualTo("1");
         assertThat(answer.header("X-Kvorum-Topology")).isEqualTo(api.topology.digest());
@@ -117,7 +117,7 @@ class InternalRoutesTest {
 
     @Test
     void one_record_is_merged_and_acknowledged() {
-        RawHttp.Answer answer = api.sendBytes(
+        RawHttp.Response answer = api.sendBytes(
                 "POST",
                 "/internal/replicate",
                 record("a").line(),
@@ -133,7 +133,7 @@ class InternalRoutesTest {
 
     @Test
     void a_batch_is_merged_at_once_and_answered_line_by_line() {
-        RawHttp.Answer answer = replicate(lines(record("a"), record("b"), record("c")));
+        RawHttp.Response answer = replicate(lines(record("a"), record("b"), record("c")));
         assertThat(answer.header("Content-Type")).isEqualTo(NDJSON);
         assertThat(answer.text()).isEqualTo("{\"ok\":true}\n".repeat(3));
         assertThat(api.asked).hasSize(1);
@@ -142,10 +142,10 @@ class InternalRoutesTest {
 
     @Test
     void bad_lines_do_not_hold_up_the_good_ones() {
-        api.storage = message -> Future.succeededFuture(new MergeResults(
-                List.of(Optional.empty(), Optional.of(new KvorumException(FailureCode.CLOCK_SKEW, "too far \"ahead\"")))));
+        api.storage = message -> Future.succeededFuture(new MergeResults(List.of(
+                Optional.empty(), Optional.of(new KvorumException(FailureCode.CLOCK_SKEW, "too far \"ahead\"")))));
         String damaged = lines(record("b")).replace("value of b", "value of B");
-        RawHttp.Answer answer = replicate(lines(record("a")) + damaged + lines(record("c")));
+        RawHttp.Response answer = replicate(lines(record("a")) + damaged + lines(record("c")));
         String[] results = answer.text().split("\n", -1);
         assertThat(results[0]).isEqualTo("{\"ok\":true}");
         assertThat(new JsonObject(results[1]).getString("code")).isEqualTo("bad_checksum");
@@ -159,7 +159,7 @@ class InternalRoutesTest {
 
     @Test
     void what_is_no_record_never_reaches_the_storage() {
-        RawHttp.Answer answer = replicate("nonsense\n\n" + lines(record("a".repeat(1025))));
+        RawHttp.Response answer = replicate("nonsense\n\n" + lines(record("a".repeat(1025))));
         assertThat(answer.text()).contains("\"bad_checksum\"").contains("\"invalid_key\"");
         assertThat(answer.text().lines()).hasSize(2);
         assertThat(api.asked).isEmpty();
@@ -171,12 +171,12 @@ class InternalRoutesTest {
         api.storage = message -> Future.succeededFuture(
                 new MergeResults(List.of(Optional.of(new KvorumException(FailureCode.CLOCK_SKEW, "too far")))));
         String[] headers = {"Content-Type", "application/json", CLUSTER, "kvorum"};
-        RawHttp.Answer skewed =
+        RawHttp.Response skewed =
                 api.sendBytes("POST", "/internal/replicate", record("a").line(), headers);
         assertProblem(skewed, 400, "clock_skew");
         assertProblem(api.sendBody("POST", "/internal/replicate", "{}", headers), 400, "bad_checksum");
         assertProblem(api.sendBody("POST", "/internal/replicate", "", headers), 400, "invalid_request");
-        RawHttp.Answer two = api.sendBody("POST", "/internal/replicate", lines(record("a"), record("b")), headers);
+        RawHttp.Response two = api.sendBody("POST", "/internal/replicate", lines(record("a"), record("b")), headers);
         assertProblem(two, 400, "invalid_request");
     }
 
@@ -212,7 +212,7 @@ class InternalRoutesTest {
 
     @Test
     void who_looks_for_keys_elsewhere_is_refused() {
-        RawHttp.Answer refusal = replicate(lines(record("a")), "X-Kvorum-Placement", "n=3,vnodes=150");
+        RawHttp.Response refusal = replicate(lines(record("a")), "X-Kvorum-Placement", "n=3,vnodes=150");
         assertProblem(refusal, 403, "foreign_cluster");
         assertThat(refusal.json().getString("detail")).contains("n=1,vnodes=150", "n=3,vnodes=150", "quorum.n");
         assertThat(api.asked).isEmpty();
@@ -285,7 +285,7 @@ class InternalRoutesTest {
     @CsvSource({"2, same", "1, other", "0, same"})
     void a_node_catches_up_before_it_merges(String epoch, String digest) {
         String sent = digest.equals("same") ? api.topology.digest() : "0123456789abcdef";
-        RawHttp.Answer answer = replicate(lines(record("a")), topologyHeaders(epoch, sent, "localhost:8081"));
+        RawHttp.Response answer = replicate(lines(record("a")), topologyHeaders(epoch, sent, "localhost:8081"));
         assertThat(answer.status()).isEqualTo(200);
         assertThat(api.asked).hasSize(2);
         assertThat(api.asked.peek()).isEqualTo(new CatchUp(Long.parseLong(epoch), sent, "localhost:8081"));
@@ -313,7 +313,7 @@ class InternalRoutesTest {
     @Test
     void a_record_is_fetched_as_it_stands_without_any_header() {
         api.storage = message -> found(record("a/.."));
-        RawHttp.Answer answer = api.send("GET", "/internal/fetch/a/..");
+        RawHttp.Response answer = api.send("GET", "/internal/fetch/a/..");
         assertThat(answer.status()).isEqualTo(200);
         assertThat(answer.header("Content-Type")).isEqualTo("application/json");
         assertThat(answer.body()).isEqualTo(record("a/..").line());
@@ -331,7 +331,7 @@ class InternalRoutesTest {
     @Test
     void many_keys_are_fetched_in_order() throws MalformedRecordException {
         api.storage = message -> found(record("a"), null, record("ü"));
-        RawHttp.Answer answer = api.sendBody(
+        RawHttp.Response answer = api.sendBody(
                 "POST", "/internal/fetch", "\"a\"\n\"b\\u0000\"\n\"ü\"", "Content-Type", NDJSON, CLUSTER, "kvorum");
         String[] results = answer.text().split("\n", -1);
         assertThat(results).hasSize(4);
@@ -345,7 +345,7 @@ class InternalRoutesTest {
     @Test
     void what_the_asker_holds_already_is_not_sent_again() {
         api.storage = message -> Future.succeededFuture(new Fetched(List.of(Found.SAME)));
-        RawHttp.Answer answer = api.sendBody(
+        RawHttp.Response answer = api.sendBody(
                 "POST",
                 "/internal/fetch",
                 "{\"key\":\"a\",\"digest\":\"0000000000000001000000000000000a\"}",
@@ -364,7 +364,7 @@ class InternalRoutesTest {
     void an_answer_that_is_larger_than_all_others_may_be_arrives_whole_when_it_is_one_record() {
         Record large = Record.of("k", ApiFixture.text("x".repeat(12_000_000)));
         api.storage = message -> found(large);
-        RawHttp.Answer answer = api.sendBody("POST", "/internal/fetch", "\"k\"", "Content-Type", NDJSON);
+        RawHttp.Response answer = api.sendBody("POST", "/internal/fetch", "\"k\"", "Content-Type", NDJSON);
         assertThat(answer.body()).hasSize(large.line().length + 1);
     }
 
@@ -372,13 +372,14 @@ class InternalRoutesTest {
     void what_an_answer_has_no_room_for_is_put_off() {
         Record large = Record.of("k", ApiFixture.text("x".repeat(8_000)));
         api.storage = message ->
-                Future.succeededFuture(new Fetched(List.of(Found.of(large), Found.PUT_OFF, Found.of(record("b")))));
-        RawHttp.Answer answer = api.sendBody("POST", "/internal/fetch", "\"k\"\n\"k\"\n\"b\"", "Content-Type", NDJSON);
-        List<Future<Record>> results = FetchCodec.decodeAnswer(
+                Future.succeededFuture(new Fetched(List.of(Found.of(large), Found.OMITTED, Found.of(record("b")))));
+        RawHttp.Response answer =
+                api.sendBody("POST", "/internal/fetch", "\"k\"\n\"k\"\n\"b\"", "Content-Type", NDJSON);
+        List<Future<Record>> results = FetchCodec.decodeResponse(
                 Buffer.buffer(answer.body()),
-                List.of(new Asked("k", null), new Asked("k", null), new Asked("b", null)));
+                List.of(new FetchItem("k", null), new FetchItem("k", null), new FetchItem("b", null)));
         assertThat(results.get(0).result()).isEqualTo(large);
-        assertThat(results.get(1).cause()).isSameAs(FetchCodec.PUT_OFF);
+        assertThat(results.get(1).cause()).isSameAs(FetchCodec.OMITTED);
         assertThat(results.get(2).result()).isEqualTo(record("b"));
         assertThat(api.lastAsked(Fetch.class).maxBytes()).isLessThan(Long.MAX_VALUE);
     }
@@ -404,7 +405,7 @@ class InternalRoutesTest {
         WriteAnswer written = ApiFixture.written("k", ApiFixture.text("x"));
         api.coordinator = message -> Future.succeededFuture(written);
         WriteRequest sent = Requests.write("k", Value.text("x"), null, QuorumLevel.of(2), System.nanoTime(), false);
-        RawHttp.Answer answer = api.sendBytes(
+        RawHttp.Response answer = api.sendBytes(
                 "POST",
                 "/internal/coordinate",
                 ForwardCodec.encodeRequest(sent),
@@ -416,7 +417,7 @@ class InternalRoutesTest {
                 "19000");
         assertThat(answer.status()).isEqualTo(200);
         assertThat(answer.header("Content-Type")).isEqualTo(NDJSON);
-        assertThat(ForwardCodec.decodeAnswer("k", answer.body())).isEqualTo(written);
+        assertThat(ForwardCodec.decodeResponse("k", answer.body())).isEqualTo(written);
         WriteRequest request = api.lastAsked(WriteRequest.class);
         assertThat(request.forwarded()).isTrue();
         assertThat(request.value()).isEqualTo(Value.text("x"));
@@ -435,15 +436,15 @@ class InternalRoutesTest {
             assertThat(api.lastAsked(WriteRequest.class).abandonment().reason()).isEmpty();
         }
         WriteRequest request = api.lastAsked(WriteRequest.class);
-        Awaitility.await()
-                .untilAsserted(() -> assertThat(request.abandonment().reason()).hasValue("The client closed the connection"));
+        Awaitility.await().untilAsserted(() -> assertThat(request.abandonment().reason())
+                .hasValue("The client closed the connection"));
     }
 
     @Test
     void a_forwarded_write_that_fails_is_a_problem_with_its_outcome() {
         api.coordinator =
                 message -> Future.failedFuture(new KvorumException(FailureCode.OUTCOME_UNKNOWN, "too few acks"));
-        RawHttp.Answer answer =
+        RawHttp.Response answer =
                 api.sendBody("POST", "/internal/coordinate", "{\"key\":\"k\",\"delete\":true}", CLUSTER, "kvorum");
         assertProblem(answer, 504, "outcome_unknown");
         assertThat(answer.json().getString("outcome")).isEqualTo("unknown");
@@ -483,7 +484,7 @@ class InternalRoutesTest {
         long[] digests = new long[Sections.COUNT];
         digests[7] = 42;
         api.storage = message -> Future.succeededFuture(message instanceof GetDigests ? digests : null);
-        RawHttp.Answer told = api.send("GET", "/internal/digests", CLUSTER, "kvorum");
+        RawHttp.Response told = api.send("GET", "/internal/digests", CLUSTER, "kvorum");
         assertThat(told.status()).isEqualTo(200);
         assertThat(DigestsCodec.decode(told.body())).isEqualTo(digests);
 
@@ -522,7 +523,7 @@ class InternalRoutesTest {
         assertProblem(purge("purge", body, CLUSTER, "x"), 403, "foreign_cluster");
     }
 
-    private static RawHttp.Answer purge(String path, String body, String... headers) {
+    private static RawHttp.Response purge(String path, String body, String... headers) {
         List<String> all = new ArrayList<>(List.of("Content-Type", NDJSON));
         all.addAll(headers.length == 0 ? List.of(CLUSTER, "kvorum") : List.of(headers));
         return api.sendBody("POST", "/internal/" + path, body, all.toArray(new String[0]));
@@ -535,7 +536,7 @@ class InternalRoutesTest {
         byte[] body = path.endsWith("replicate") ? record("a").line() : api.topology.toJson();
         api.coordinator = message -> Future.succeededFuture(message instanceof Learn learn ? learn.topology() : null);
 
-        RawHttp.Answer answer = api.sendBytes(
+        RawHttp.Response answer = api.sendBytes(
                 method,
                 path,
                 method.equals("GET") ? new byte[0] : body,
@@ -559,7 +560,7 @@ class InternalRoutesTest {
         api.incarnations = Incarnations.of(Incarnation.parse("1-2-00000000000000aa"));
         String said = "build=2,speaks=2,requires=1,uses=1";
         for (String digest : List.of("0000000000000001", api.topology.digest())) {
-            RawHttp.Answer answer = api.send(
+            RawHttp.Response answer = api.send(
                     "GET",
                     "/internal/ping",
                     "X-Kvorum-Node",
@@ -580,7 +581,7 @@ class InternalRoutesTest {
     @Test
     void a_node_that_would_not_understand_the_answer_is_told_what_to_install() {
         api.levels = Levels.of("node1", new SpokenLevels(2, 2, 2, 2));
-        RawHttp.Answer released = api.send("GET", "/internal/topology", CLUSTER, "kvorum", "X-Kvorum-Node", "node4");
+        RawHttp.Response released = api.send("GET", "/internal/topology", CLUSTER, "kvorum", "X-Kvorum-Node", "node4");
         assertProblem(released, 403, "foreign_cluster");
         assertThat(released.json().getString("detail"))
                 .isEqualTo(
@@ -602,7 +603,7 @@ class InternalRoutesTest {
     void a_node_that_joins_must_speak_what_the_members_require_though_they_do_not_use_it_yet() {
         api.levels = Levels.of("node1", new SpokenLevels(2, 2, 2, 1));
         String body = "{\"id\":\"node4\",\"address\":\"kv4:1\"}";
-        RawHttp.Answer released = api.sendBody(
+        RawHttp.Response released = api.sendBody(
                 "POST", "/cluster/join", body, "Content-Type", "application/json", "X-Kvorum-Node", "node4");
         assertThat(released.status()).isEqualTo(403);
         assertThat(released.json().getString("detail")).contains("Upgrade node4 to version");
@@ -615,7 +616,7 @@ class InternalRoutesTest {
         Topology known = api.topology;
         api.topology = null;
         try {
-            RawHttp.Answer answer = api.sendBody(
+            RawHttp.Response answer = api.sendBody(
                     "POST", "/cluster/join", body, "Content-Type", "application/json", "X-Kvorum-Node", "node4");
 
             assertThat(answer.status()).isEqualTo(503);
@@ -631,7 +632,7 @@ class InternalRoutesTest {
         api.incarnations = Incarnations.of(Incarnation.parse("1-2-00000000000000aa"));
         byte[] body = path.endsWith("replicate") ? record("a").line() : api.topology.toJson();
 
-        RawHttp.Answer answer = api.sendBytes(
+        RawHttp.Response answer = api.sendBytes(
                 method,
                 path,
                 method.equals("GET") ? new byte[0] : body,
@@ -657,12 +658,12 @@ class InternalRoutesTest {
 
     @Test
     void topologies_are_handed_out_and_learned() throws MalformedRecordException {
-        RawHttp.Answer own = api.send("GET", "/internal/topology");
+        RawHttp.Response own = api.send("GET", "/internal/topology");
         assertThat(Topology.fromJson(own.body())).isEqualTo(api.topology);
         assertCarriesTheNodesSide(own);
         Topology other = api.topology.join(new Member("node3", "localhost:8082"));
         api.coordinator = message -> Future.succeededFuture(((Learn) message).topology());
-        RawHttp.Answer learned = api.sendBytes("POST", "/internal/topology", other.toJson(), CLUSTER, "kvorum");
+        RawHttp.Response learned = api.sendBytes("POST", "/internal/topology", other.toJson(), CLUSTER, "kvorum");
         assertThat(learned.status()).isEqualTo(200);
         assertThat(Topology.fromJson(learned.body())).isEqualTo(other);
         assertProblem(api.sendBytes("POST", "/internal/topology", other.toJson()), 400, "invalid_request");
@@ -672,7 +673,7 @@ class InternalRoutesTest {
 
     @Test
     void ping_says_who_is_there() {
-        RawHttp.Answer answer = api.send("GET", "/internal/ping");
+        RawHttp.Response answer = api.send("GET", "/internal/ping");
         assertThat(answer.status()).isEqualTo(204);
         assertCarriesTheNodesSide(answer);
         assertThat(answer.header("Content-Length")).isNull();

@@ -24,7 +24,7 @@ class TakenCallsThreadsTest {
         @Operation
         public boolean take(@Param(name = "call") int call) {
             try {
-                calls.take("node2-a-" + call);
+                calls.register("node2-a-" + call);
                 return true;
             } catch (KvorumException arrivedBefore) {
                 return false;

@@ -22,9 +22,9 @@ import io.kvorum.replication.Layout;
 import io.kvorum.replication.members.IncarnationMonitor;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.replication.transfer.TransferRequest;
-import io.kvorum.testing.ForgottenIncarnations;
-import io.kvorum.testing.ForgottenLevels;
 import io.kvorum.testing.ManualClock;
+import io.kvorum.testing.NoOpIncarnationStore;
+import io.kvorum.testing.NoOpLevelPorts;
 import io.kvorum.testing.Rings;
 import io.kvorum.testing.SeededEntropy;
 import io.vertx.core.Future;
@@ -78,7 +78,7 @@ class TransferRoutesTest {
 
             @Override
             public Levels levels() {
-                return ForgottenLevels.first("node1");
+                return NoOpLevelPorts.levelOne("node1");
             }
         };
         InternalCalls node = new InternalCalls(
@@ -111,8 +111,8 @@ class TransferRoutesTest {
                 "node1",
                 TOPOLOGY,
                 incarnations,
-                Rings.USUAL,
-                new ForgottenIncarnations(),
+                Rings.DEFAULT_QUORUM,
+                new NoOpIncarnationStore(),
                 new SeededEntropy(1),
                 readGate,
                 known -> {});

@@ -47,12 +47,12 @@ class DocumentRoutesTest {
     }
 
     private static void put(String target, String body, String... headers) {
-        RawHttp.Answer answer = api.sendBody("PUT", target, body, headers);
+        RawHttp.Response answer = api.sendBody("PUT", target, body, headers);
         assertThat(answer.status()).as(answer.text()).isEqualTo(200);
     }
 
     private static void assertRaw(String type, String body) {
-        RawHttp.Answer answer = api.send("GET", "/kv/k?raw");
+        RawHttp.Response answer = api.send("GET", "/kv/k?raw");
         assertThat(answer.header("Content-Type")).isEqualTo(type);
         assertThat(answer.text()).isEqualTo(body);
         assertThat(answer.header("Content-Security-Policy")).isEqualTo("sandbox");
@@ -111,7 +111,7 @@ class DocumentRoutesTest {
 
     @Test
     void a_raw_body_that_is_no_json_says_how_to_store_it() {
-        RawHttp.Answer answer = api.sendBody("PUT", "/kv/k?raw", "hello");
+        RawHttp.Response answer = api.sendBody("PUT", "/kv/k?raw", "hello");
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.json().getString("detail"))
                 .contains("is not valid JSON")
@@ -133,7 +133,7 @@ class DocumentRoutesTest {
         String document = "[\n\"" + "x".repeat(DetachedForm.MIN_BYTES) + "\"]";
         held = Value.json(document);
         String inJson = api.send("GET", "/kv/k", "Accept", "application/*").text();
-        RawHttp.Answer detached = api.send("GET", "/kv/k", "Accept", accept);
+        RawHttp.Response detached = api.send("GET", "/kv/k", "Accept", accept);
 
         assertThat(detached.header("Content-Type")).isEqualTo("application/vnd.kvorum.detached");
         assertThat(detached.header("Content-Security-Policy")).isEqualTo("sandbox");

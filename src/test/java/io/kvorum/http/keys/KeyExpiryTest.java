@@ -41,7 +41,7 @@ class KeyExpiryTest {
                 ApiFixture.state(ApiFixture.sibling("node1@00", 1, ((WriteRequest) message).value()))));
     }
 
-    private static Expiry said(RawHttp.Answer answer) {
+    private static Expiry said(RawHttp.Response answer) {
         assertThat(answer.status()).as(answer.text()).isEqualTo(200);
         return api.lastAsked(WriteRequest.class).expiry();
     }
@@ -91,7 +91,7 @@ class KeyExpiryTest {
                 .isEqualTo(27_000);
         api.asked.clear();
 
-        for (RawHttp.Answer refused : List.of(
+        for (RawHttp.Response refused : List.of(
                 api.send("PATCH", "/kv/k"),
                 api.sendBody("PATCH", "/kv/k", "{}"),
                 api.sendBody("PATCH", "/kv/k", "{\"ttl\":null}"),
@@ -119,7 +119,7 @@ class KeyExpiryTest {
                 "'' | {'value':'a','expires':'soon'} | must be a timestamp like 2030",
             })
     void a_bad_end_is_refused_with_what_is_expected(String query, String body, String expected) {
-        RawHttp.Answer answer = api.sendBody("PUT", "/kv/k" + query, body.replace('\'', '"'));
+        RawHttp.Response answer = api.sendBody("PUT", "/kv/k" + query, body.replace('\'', '"'));
 
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.json().getString("code")).isEqualTo("invalid_request");

@@ -58,7 +58,7 @@ class KeyRoutesTest {
         api.coordinator = message -> Future.succeededFuture(ApiFixture.read(((ReadRequest) message).key(), versioned));
     }
 
-    private static void assertProblem(RawHttp.Answer answer, int status, String code) {
+    private static void assertProblem(RawHttp.Response answer, int status, String code) {
         assertThat(answer.status()).as(answer.text()).isEqualTo(status);
         assertThat(answer.header("Content-Type")).isEqualTo("application/problem+json");
         assertThat(answer.json().getString("code")).isEqualTo(code);
@@ -71,7 +71,7 @@ class KeyRoutesTest {
     @ParameterizedTest
     @CsvSource({"PUT, '{\"value\":1}', 200", "PUT, {, 400", "DELETE, '', 200", "PATCH, '', 400"})
     void a_write_with_an_idempotency_key_is_told_about_ids_whatever_its_result(String method, String body, int status) {
-        RawHttp.Answer answer = api.sendBody(method, "/kv/k", body, "Idempotency-Key", "7");
+        RawHttp.Response answer = api.sendBody(method, "/kv/k", body, "Idempotency-Key", "7");
 
         assertThat(answer.status()).isEqualTo(status);
         assertThat(answer.header("X-Kvorum-Warning")).contains("Idempotency-Key is ignored", "id=");
@@ -85,7 +85,7 @@ class KeyRoutesTest {
     void a_read_answers_with_the_value_and_its_evidence() {
         Versioned hello = ApiFixture.text("wörld");
         holds(hello);
-        RawHttp.Answer answer = api.send("GET", "/kv/hello", "X-Request-Id", "mine");
+        RawHttp.Response answer = api.send("GET", "/kv/hello", "X-Request-Id", "mine");
         assertThat(answer.status()).isEqualTo(200);
         assertThat(answer.header("Content-Type")).isEqualTo("application/json");
         assertThat(answer.header("Cache-Control")).isEqualTo("no-store");
@@ -162,14 +162,14 @@ class KeyRoutesTest {
 
     @Test
     void an_absent_key_is_404_and_a_deleted_one_hands_out_its_context() {
-        RawHttp.Answer never = api.send("GET", "/kv/a");
+        RawHttp.Response never = api.send("GET", "/kv/a");
         assertProblem(never, 404, "not_found");
         assertThat(never.json().containsKey("context")).isFalse();
         assertThat(never.json().containsKey("outcome")).isFalse();
         assertThat(never.header("X-Kvorum-Context")).isNull();
         Versioned deleted = ApiFixture.state(ApiFixture.sibling("node1@00", 2, null));
         holds(deleted);
-        RawHttp.Answer gone = api.send("GET", "/kv/a");
+        RawHttp.Response gone = api.send("GET", "/kv/a");
         assertProblem(gone, 404, "not_found");
         assertThat(gone.json().getString("detail"))
                 .as("an expired value looks like a deleted one here")
@@ -184,7 +184,7 @@ class KeyRoutesTest {
     void bytes_that_are_some_kind_of_json_with_strange_parameters_can_be_read() {
         Value value = new Value(new byte[] {1}, "application/json; profile=http://x/y");
         holds(ApiFixture.state(ApiFixture.sibling("node1@00", 1, value)));
-        RawHttp.Answer answer = api.send("GET", "/kv/k", "Accept", "application/json");
+        RawHttp.Response answer = api.send("GET", "/kv/k", "Accept", "application/json");
         assertThat(answer.status()).as(answer.text()).isEqualTo(200);
         assertThat(answer.json().getString("contentType")).isEqualTo("application/json; profile=http://x/y");
     }
@@ -195,7 +195,7 @@ class KeyRoutesTest {
                 ApiFixture.sibling("node1@00", 1, Value.text("a")),
                 ApiFixture.sibling("node2@00", 1, new Value(new byte[] {-1}, "image/png")),
                 ApiFixture.sibling("node3@00", 1, null)));
-        RawHttp.Answer answer = api.send("GET", "/kv/k", "Accept", "application/octet-stream");
+        RawHttp.Response answer = api.send("GET", "/kv/k", "Accept", "application/octet-stream");
         assertThat(answer.status()).isEqualTo(300);
         assertThat(answer.header("Content-Type")).isEqualTo("application/json");
         assertThat(answer.json().containsKey("value")).isFalse();
@@ -228,7 +228,8 @@ class KeyRoutesTest {
             })
     void the_accept_header_chooses_between_json_and_the_bytes(String accept, String type) {
         holds(ApiFixture.state(ApiFixture.sibling("node1@00", 1, new Value("a,b".getBytes(UTF_8), "text/csv; x=1"))));
-        RawHttp.Answer answer = accept == null ? api.send("GET", "/kv/k") : api.send("GET", "/kv/k", "Accept", accept);
+        RawHttp.Response answer =
+                accept == null ? api.send("GET", "/kv/k") : api.send("GET", "/kv/k", "Accept", accept);
         assertThat(answer.status()).isEqualTo(200);
         assertThat(answer.header("Content-Type")).isEqualTo(type);
         if (type.startsWith("text")) {
@@ -283,7 +284,7 @@ class KeyRoutesTest {
             })
     void text_comes_as_text_to_those_who_like_it_better(String accept, String answered) {
         holds(ApiFixture.text("grün"));
-        RawHttp.Answer answer = api.send("GET", "/kv/k", "Accept", accept);
+        RawHttp.Response answer = api.send("GET", "/kv/k", "Accept", accept);
         assertThat(answer.header("Content-Type")).isEqualTo(answered);
         assertThat(answer.text()).contains("grün");
     }
@@ -297,7 +298,7 @@ class KeyRoutesTest {
     @Test
     void several_accept_headers_are_one_list() {
         holds(ApiFixture.text("a"));
-        RawHttp.Answer answer =
+        RawHttp.Response answer =
                 api.send("GET", "/kv/k", "Accept", "application/json;q=0.5", "accept", "application/octet-stream");
         assertThat(answer.header("Content-Type")).isEqualTo("application/octet-stream");
         storeNothing();
@@ -318,7 +319,7 @@ class KeyRoutesTest {
     @Test
     void text_without_a_type_comes_raw_as_bytes() {
         holds(ApiFixture.text("a"));
-        RawHttp.Answer answer = api.send("GET", "/kv/k", "Accept", "application/octet-stream");
+        RawHttp.Response answer = api.send("GET", "/kv/k", "Accept", "application/octet-stream");
         assertThat(answer.header("Content-Type")).isEqualTo("application/octet-stream");
         assertThat(answer.text()).isEqualTo("a");
     }
@@ -326,7 +327,7 @@ class KeyRoutesTest {
     @Test
     void a_stored_type_that_is_no_type_never_becomes_a_header() {
         holds(ApiFixture.state(ApiFixture.sibling("node1@00", 1, new Value(new byte[] {1}, "a/b\r\nSet-Cookie: x"))));
-        RawHttp.Answer answer = api.send("GET", "/kv/k", "Accept", "application/octet-stream");
+        RawHttp.Response answer = api.send("GET", "/kv/k", "Accept", "application/octet-stream");
         assertThat(answer.header("Content-Type")).isEqualTo("application/octet-stream");
         assertThat(answer.header("Set-Cookie")).isNull();
     }
@@ -335,7 +336,7 @@ class KeyRoutesTest {
     void head_is_get_without_the_body() {
         holds(ApiFixture.text("a"));
         int length = api.send("GET", "/kv/k").body().length;
-        RawHttp.Answer head = api.send("HEAD", "/kv/k");
+        RawHttp.Response head = api.send("HEAD", "/kv/k");
         assertThat(head.status()).isEqualTo(200);
         assertThat(head.header("Content-Length")).isEqualTo(Integer.toString(length));
         assertThat(head.header("X-Kvorum-Context")).isNotNull();
@@ -345,7 +346,7 @@ class KeyRoutesTest {
 
     @Test
     void a_write_answers_with_what_it_made() {
-        RawHttp.Answer answer = api.sendBody("PUT", "/kv/k?w=all&timeoutMs=27000", "{\"value\":\"grün\"}");
+        RawHttp.Response answer = api.sendBody("PUT", "/kv/k?w=all&timeoutMs=27000", "{\"value\":\"grün\"}");
         assertThat(answer.status()).isEqualTo(200);
         assertThat(answer.header("X-Kvorum-Context")).isEqualTo(answer.json().getString("context"));
         assertThat(answer.json().fieldNames()).containsExactly("key", "clock", "timestamp", "context", "replicas");
@@ -361,7 +362,7 @@ class KeyRoutesTest {
 
     @Test
     void the_value_comes_back_when_asked_for() {
-        RawHttp.Answer answer = api.sendBody("PUT", "/kv/k?returnBody=true", "{\"value\":\"x\"}");
+        RawHttp.Response answer = api.sendBody("PUT", "/kv/k?returnBody=true", "{\"value\":\"x\"}");
         assertThat(answer.json().getString("value")).isEqualTo("x");
     }
 
@@ -372,7 +373,7 @@ class KeyRoutesTest {
                 ApiFixture.state(
                         ApiFixture.sibling("node1@00", 1, Value.text("mine")),
                         ApiFixture.sibling("node2@00", 1, Value.text("theirs")))));
-        RawHttp.Answer answer = api.sendBody("PUT", "/kv/k", "{\"value\":\"mine\"}");
+        RawHttp.Response answer = api.sendBody("PUT", "/kv/k", "{\"value\":\"mine\"}");
         assertThat(answer.status()).isEqualTo(200);
         assertThat(answer.json().getJsonArray("siblings")).hasSize(2);
     }
@@ -436,7 +437,7 @@ class KeyRoutesTest {
                 "{\"value\":\"\\x41\"} | is not valid JSON",
             })
     void broken_json_is_refused_with_what_and_where(String body, String expected) {
-        RawHttp.Answer answer = api.sendBody("PUT", "/kv/k", body);
+        RawHttp.Response answer = api.sendBody("PUT", "/kv/k", body);
         assertProblem(answer, 400, "invalid_request");
         assertThat(answer.json().getString("detail")).contains(expected);
         assertThat(answer.json().getString("outcome")).isEqualTo("not_applied");
@@ -483,7 +484,7 @@ class KeyRoutesTest {
             })
     void json_that_is_called_a_form_is_read_as_what_it_is(String type) {
         String token = ContextToken.of(ApiFixture.text("a")).encode("k");
-        RawHttp.Answer put = api.sendBody(
+        RawHttp.Response put = api.sendBody(
                 "PUT",
                 "/kv/k",
                 "{\"value\":\"world\",\"context\":\"" + token + "\"}",
@@ -495,7 +496,7 @@ class KeyRoutesTest {
         assertThat(api.lastAsked(WriteRequest.class).value()).isEqualTo(Value.text("world"));
         assertThat(api.lastAsked(WriteRequest.class).context()).isNotNull();
 
-        RawHttp.Answer delete =
+        RawHttp.Response delete =
                 api.sendBody("DELETE", "/kv/k", "{\"context\":\"" + token + "\"}", "Content-Type", type);
         assertThat(delete.status()).as(delete.text()).isEqualTo(200);
         assertThat(api.lastAsked(WriteRequest.class).context()).isNotNull();
@@ -511,10 +512,10 @@ class KeyRoutesTest {
                 "Multipart/Form-Data; boundary=x | {\"value\":\"world\"}",
             })
     void a_form_is_refused_with_the_type_to_send_instead(String type, String body) {
-        RawHttp.Answer put = api.sendBody("PUT", "/kv/k", body, "Content-Type", type);
+        RawHttp.Response put = api.sendBody("PUT", "/kv/k", body, "Content-Type", type);
         assertProblem(put, 415, "unsupported_media_type");
         assertThat(put.json().getString("detail")).contains("Content-Type: application/octet-stream");
-        RawHttp.Answer delete = api.sendBody("DELETE", "/kv/k", body, "Content-Type", type);
+        RawHttp.Response delete = api.sendBody("DELETE", "/kv/k", body, "Content-Type", type);
         assertProblem(delete, 415, "unsupported_media_type");
         assertThat(delete.json().getString("detail")).contains("Content-Type: application/json");
         assertThat(api.asked).isEmpty();
@@ -532,7 +533,7 @@ class KeyRoutesTest {
     @ParameterizedTest
     @ValueSource(strings = {"just a file", "{\"some\":\"settings\"}", "[1]", "\u00ff\u00d8"})
     void a_file_without_a_type_is_refused_with_the_type_to_send(String body) {
-        RawHttp.Answer answer = api.sendBytes("PUT", "/kv/k", body.getBytes(ISO_8859_1));
+        RawHttp.Response answer = api.sendBytes("PUT", "/kv/k", body.getBytes(ISO_8859_1));
         assertProblem(answer, 400, "invalid_request");
         assertThat(answer.json().getString("detail"))
                 .contains("without a Content-Type")
@@ -554,7 +555,7 @@ class KeyRoutesTest {
     void the_mark_of_utf_16_is_named_as_the_cause() {
         for (Charset charset : List.of(StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
             byte[] body = "\uFEFF{\"value\":\"a\"}".getBytes(charset);
-            RawHttp.Answer answer = api.sendBytes("PUT", "/kv/k", body, "Content-Type", "application/json");
+            RawHttp.Response answer = api.sendBytes("PUT", "/kv/k", body, "Content-Type", "application/json");
             assertProblem(answer, 400, "invalid_request");
             assertThat(answer.json().getString("detail")).contains("UTF-16").contains("UTF-8");
         }
@@ -576,7 +577,7 @@ class KeyRoutesTest {
         assertThat(api.sendBody("PUT", "/kv/k", "{\"value\":\"" + escaped + "\"}")
                         .status())
                 .isEqualTo(200);
-        RawHttp.Answer answer = api.sendBody("PUT", "/kv/k", "{\"value\":\"" + escaped + "a\"}");
+        RawHttp.Response answer = api.sendBody("PUT", "/kv/k", "{\"value\":\"" + escaped + "a\"}");
         assertProblem(answer, 413, "too_large");
         assertThat(answer.json().getString("detail")).contains("1001").contains("1000");
         assertProblem(api.sendBody("PUT", "/kv/k", "x".repeat(200_000)), 413, "too_large");
@@ -591,7 +592,7 @@ class KeyRoutesTest {
         assertThat(api.lastAsked(WriteRequest.class).context()).isNotNull();
         api.sendBody("PUT", "/kv/k", "{\"value\":\"b\",\"context\":\"" + token + "\"}", "X-Kvorum-Context", token);
         assertThat(api.lastAsked(WriteRequest.class).context()).isNotNull();
-        RawHttp.Answer differ = api.sendBody(
+        RawHttp.Response differ = api.sendBody(
                 "PUT", "/kv/k", "{\"value\":\"b\",\"context\":\"" + token + "\"}", "X-Kvorum-Context", "x");
         assertProblem(differ, 400, "invalid_request");
         assertThat(differ.json().getString("detail")).contains("conflicts with");
@@ -610,7 +611,7 @@ class KeyRoutesTest {
 
     @Test
     void a_delete_is_a_write_of_nothing() {
-        RawHttp.Answer answer = api.send("DELETE", "/kv/k?w=one");
+        RawHttp.Response answer = api.send("DELETE", "/kv/k?w=one");
         assertThat(answer.status()).isEqualTo(200);
         assertThat(answer.json().getBoolean("deleted")).isTrue();
         assertThat(answer.json().getString("context")).isNotNull();
@@ -642,7 +643,7 @@ class KeyRoutesTest {
 
     @Test
     void every_answer_about_one_value_has_its_etag_in_the_header_alone() {
-        RawHttp.Answer put = api.sendBody("PUT", "/kv/k", "{\"value\":\"a\"}");
+        RawHttp.Response put = api.sendBody("PUT", "/kv/k", "{\"value\":\"a\"}");
         assertThat(put.header("ETag")).isEqualTo("\"node1@00:1\"");
         assertThat(put.json().fieldNames()).doesNotContain("etag");
         assertThat(api.send("DELETE", "/kv/k").header("ETag")).isNull();
@@ -658,7 +659,7 @@ class KeyRoutesTest {
     @ValueSource(strings = {"a\r\nSet-Cookie: b", "a\"b", "nöde"})
     void an_actor_that_no_header_can_hold_leaves_its_value_readable(String actor) {
         holds(ApiFixture.state(ApiFixture.sibling(actor, 1, Value.text("a"))));
-        RawHttp.Answer answer = api.send("GET", "/kv/k");
+        RawHttp.Response answer = api.send("GET", "/kv/k");
         assertThat(answer.status()).isEqualTo(200);
         assertThat(answer.header("ETag")).isNull();
     }
@@ -673,7 +674,7 @@ class KeyRoutesTest {
     })
     void only_a_reader_that_names_the_very_value_does_not_get_it(String header, String condition, int status) {
         holds(ApiFixture.text("a"));
-        RawHttp.Answer answer = api.send("GET", "/kv/k", header, condition);
+        RawHttp.Response answer = api.send("GET", "/kv/k", header, condition);
         assertThat(answer.status()).isEqualTo(status);
         assertThat(answer.header("ETag")).isEqualTo("\"node1@00:1\"");
         assertThat(answer.header("Cache-Control")).isEqualTo("no-store");
@@ -717,7 +718,7 @@ class KeyRoutesTest {
 
     @Test
     void a_part_is_not_taken_for_the_whole_value() {
-        RawHttp.Answer part =
+        RawHttp.Response part =
                 api.sendBody("PUT", "/kv/k", "part", "Content-Type", "text/plain", "Content-Range", "bytes 4-7/8");
         assertProblem(part, 400, "invalid_request");
         assertThat(part.json().getString("detail")).contains("Content-Range");
@@ -737,7 +738,7 @@ class KeyRoutesTest {
     void failures_of_writes_say_what_they_left_behind(FailureCode code, int status, String outcome) {
         api.coordinator = message ->
                 Future.failedFuture(new KvorumException(code, "because", Map.of("required", 2, "status", "no")));
-        RawHttp.Answer answer = api.sendBody("PUT", "/kv/k", "{\"value\":\"a\"}");
+        RawHttp.Response answer = api.sendBody("PUT", "/kv/k", "{\"value\":\"a\"}");
         assertProblem(answer, status, code.code());
         assertThat(answer.json().getString("detail")).isEqualTo("because");
         assertThat(answer.json().getString("outcome")).isEqualTo(outcome);
@@ -756,9 +757,9 @@ class KeyRoutesTest {
     @Test
     void a_coordinator_that_hangs_costs_the_timeout_and_no_more() {
         api.coordinator = message -> Future.future(never -> {});
-        RawHttp.Answer read = api.send("GET", "/kv/k?timeoutMs=50");
+        RawHttp.Response read = api.send("GET", "/kv/k?timeoutMs=50");
         assertProblem(read, 503, "read_quorum_unavailable");
-        RawHttp.Answer write = api.sendBody("PUT", "/kv/k?timeoutMs=50", "{\"value\":\"a\"}");
+        RawHttp.Response write = api.sendBody("PUT", "/kv/k?timeoutMs=50", "{\"value\":\"a\"}");
         assertProblem(write, 504, "outcome_unknown");
         assertThat(write.json().getString("outcome")).isEqualTo("unknown");
     }
@@ -768,7 +769,7 @@ class KeyRoutesTest {
         api.coordinator = message -> {
             throw new IllegalStateException("a bug, secret");
         };
-        RawHttp.Answer answer = api.send("GET", "/kv/k", "X-Request-Id", "find-me");
+        RawHttp.Response answer = api.send("GET", "/kv/k", "X-Request-Id", "find-me");
         assertProblem(answer, 500, "internal");
         assertThat(answer.json().getString("detail")).contains("find-me").doesNotContain("secret");
         api.coordinator = message -> Future.succeededFuture("not what was asked for");
@@ -793,7 +794,7 @@ class KeyRoutesTest {
     void a_very_long_context_is_in_the_body_only() {
         Versioned wide = writtenBy(400);
         api.coordinator = message -> Future.succeededFuture(new ReadAnswer("k", wide, ApiFixture.quorumResult()));
-        RawHttp.Answer answer = api.send("GET", "/kv/k");
+        RawHttp.Response answer = api.send("GET", "/kv/k");
         assertThat(answer.json().getString("context")).hasSizeGreaterThan(8192);
         assertThat(answer.header("X-Kvorum-Context")).isNull();
     }
@@ -803,10 +804,10 @@ class KeyRoutesTest {
         ContextToken longest = ContextToken.of(writtenBy(1400));
         String token = longest.encode("k");
         assertThat(token).hasSizeGreaterThan(64 * 1024);
-        RawHttp.Answer put = api.sendBody("PUT", "/kv/k", "{\"value\":\"b\",\"context\":\"" + token + "\"}");
+        RawHttp.Response put = api.sendBody("PUT", "/kv/k", "{\"value\":\"b\",\"context\":\"" + token + "\"}");
         assertThat(put.status()).as(put.text()).isEqualTo(200);
         assertThat(api.lastAsked(WriteRequest.class).context()).isEqualTo(longest);
-        RawHttp.Answer delete = api.sendBody("DELETE", "/kv/k", "{\"context\":\"" + token + "\"}");
+        RawHttp.Response delete = api.sendBody("DELETE", "/kv/k", "{\"context\":\"" + token + "\"}");
         assertThat(delete.status()).as(delete.text()).isEqualTo(200);
         assertThat(api.lastAsked(WriteRequest.class).context()).isEqualTo(longest);
     }
@@ -814,13 +815,13 @@ class KeyRoutesTest {
     @ParameterizedTest
     @CsvSource({"application/x-www-form-urlencoded, 415", "application/json, 400"})
     void a_document_without_its_envelope_is_refused_with_both_ways_to_store_it(String type, int status) {
-        RawHttp.Answer put = api.sendBody("PUT", "/kv/k", "{\"name\":\"Ada\"}", "Content-Type", type);
+        RawHttp.Response put = api.sendBody("PUT", "/kv/k", "{\"name\":\"Ada\"}", "Content-Type", type);
         assertThat(put.status()).isEqualTo(status);
         assertThat(put.json().getString("detail"))
                 .contains("{\"value\":…}", "?raw")
                 .doesNotContain("valid JSON");
 
-        RawHttp.Answer raw = api.sendBody("PUT", "/kv/k?raw", "{", "Content-Type", type);
+        RawHttp.Response raw = api.sendBody("PUT", "/kv/k?raw", "{", "Content-Type", type);
         assertThat(raw.json().getString("detail")).contains("not valid JSON").doesNotContain("?raw");
     }
 }

@@ -64,7 +64,7 @@ class ListRoutesTest {
     void a_page_is_answered_as_one_object_and_counted_under_its_route(String path) {
         listWith(request -> Future.succeededFuture(page(request, 3)));
         try (LoggedLines log = LoggedLines.of("kvorum.http")) {
-            RawHttp.Answer answer = api.send("GET", path + "?prefix=%C3%A9&after=k0&limit=1&values=true");
+            RawHttp.Response answer = api.send("GET", path + "?prefix=%C3%A9&after=k0&limit=1&values=true");
 
             assertThat(answer.status()).isEqualTo(200);
             assertThat(answer.json())
@@ -97,7 +97,7 @@ class ListRoutesTest {
                 "after=a&after=b | specified more than once",
             })
     void a_bad_parameter_is_refused_with_what_was_expected(String query, String detail) {
-        RawHttp.Answer answer = api.send("GET", "/kv?" + query);
+        RawHttp.Response answer = api.send("GET", "/kv?" + query);
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.json().getString("detail")).contains(detail);
     }
@@ -127,7 +127,7 @@ class ListRoutesTest {
     void a_stream_has_all_keys_one_a_line() {
         listWith(request -> Future.succeededFuture(page(request, 2_500)));
         try (RawHttp http = stream("")) {
-            RawHttp.Answer head = http.readHead();
+            RawHttp.Response head = http.readHead();
             assertThat(head.header("Content-Type")).isEqualTo(LINES + "; charset=utf-8");
             StringBuilder lines = new StringBuilder();
             for (String chunk = chunk(http); chunk != null; chunk = chunk(http)) {
@@ -176,7 +176,7 @@ class ListRoutesTest {
         ListEntry large = ListEntry.of("k", ApiFixture.text("v".repeat(pageBytes)), true);
         listWith(request -> {
             made.incrementAndGet();
-            assertThat(request.options().has(RequestFields.VALUES)).isTrue();
+            assertThat(request.options().isTrue(RequestFields.VALUES)).isTrue();
             return Future.succeededFuture(new ListAnswer(List.of(large), "k"));
         });
         try (RawHttp http = stream("values=true")) {
@@ -187,6 +187,6 @@ class ListRoutesTest {
             }
         }
         await().until(() ->
-                api.admission.requests() == 0 && api.admission.bodies().taken() == 0);
+                api.admission.requests() == 0 && api.admission.bodies().reservedBytes() == 0);
     }
 }

@@ -36,7 +36,7 @@ class ConnectionsTest {
         Vertx vertx = Vertx.builder().withTransport(transport).build();
         try {
             EventLoop loop = ((ContextInternal) vertx.getOrCreateContext()).nettyEventLoop();
-            assertThat(Connections.gathers(loop)).isEqualTo(transport == Transport.IO_URING);
+            assertThat(Connections.batchesFlushes(loop)).isEqualTo(transport == Transport.IO_URING);
         } finally {
             await(vertx.close());
         }
@@ -57,7 +57,7 @@ class ConnectionsTest {
 
     @Test
     void what_was_written_before_a_close_goes_out_before_it() {
-        EmbeddedChannel channel = new EmbeddedChannel(new Connections.LastWords());
+        EmbeddedChannel channel = new EmbeddedChannel(new Connections.FlushBeforeClose());
         ChannelFuture written = channel.write("last words");
         assertThat(channel.outboundMessages()).isEmpty();
         assertThat(channel.close().isSuccess()).isTrue();

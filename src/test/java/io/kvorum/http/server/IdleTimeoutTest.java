@@ -144,7 +144,7 @@ class IdleTimeoutTest {
         watch.add(channel);
         assertThat(channel.close().isSuccess()).isTrue();
         pass(SILENCE);
-        assertThat(scheduler.waiting()).isZero();
+        assertThat(scheduler.pendingTasks()).isZero();
         EmbeddedChannel next = new EmbeddedChannel();
         watch.add(next);
         pass(2 * SILENCE);

@@ -47,7 +47,7 @@ class ReservedConnectionsTest {
         for (String target : List.of("/kv/a", "/cluster/nodes")) {
             try (RawHttp client = api.connect()) {
                 client.write(RawHttp.request("GET", target, null));
-                RawHttp.Answer refused = client.read();
+                RawHttp.Response refused = client.read();
                 assertThat(refused.status()).isEqualTo(503);
                 assertThat(refused.json().getString("code")).isEqualTo("overloaded");
                 assertThat(refused.json().getString("detail")).contains("limits.connections");
@@ -78,7 +78,7 @@ class ReservedConnectionsTest {
         for (String target : List.of("/health/live", "/health/ready", "/health", "/metrics")) {
             try (RawHttp probe = api.connect()) {
                 probe.write(RawHttp.request("GET", target, null));
-                RawHttp.Answer answer = probe.read();
+                RawHttp.Response answer = probe.read();
                 assertThat(answer.status()).as(target).isEqualTo(200);
                 assertThat(answer.header("Connection")).isEqualTo("close");
                 awaitConnections(1);

@@ -47,7 +47,7 @@ class ResetOnCloseTest {
 
     private static String read(TestAuthority authority, HttpServer server, String path) throws IOException {
         try (Socket socket =
-                authority.context(null).getSocketFactory().createSocket("127.0.0.1", server.actualPort())) {
+                authority.clientContext(null).getSocketFactory().createSocket("127.0.0.1", server.actualPort())) {
             socket.setSoTimeout(20_000);
             socket.getOutputStream().write(("GET " + path + " HTTP/1.0\r\n\r\n").getBytes(UTF_8));
             return new String(socket.getInputStream().readAllBytes(), UTF_8);

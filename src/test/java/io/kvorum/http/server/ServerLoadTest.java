@@ -25,7 +25,7 @@ class ServerLoadTest {
                     assertThatThrownBy(() -> api.connect().close()).hasCauseInstanceOf(ConnectException.class));
 
             client.write(RawHttp.request("DELETE", "/kv/k", null));
-            RawHttp.Answer refusal = client.read();
+            RawHttp.Response refusal = client.read();
             assertThat(refusal.status()).isEqualTo(503);
             assertThat(refusal.header(Sickness.HEADER)).isEqualTo("stopping");
         }

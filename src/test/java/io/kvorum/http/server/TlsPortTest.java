@@ -105,11 +105,11 @@ class TlsPortTest {
         String large = "x".repeat(300_000);
 
         assertThat(ask(plain("127.0.0.1"), "")).isEqualTo("plain");
-        assertThat(ask(tls(authority.context(null), "TLSv1.3"), "")).isEqualTo("nobody");
-        assertThat(ask(tls(authority.context(authority.client("shop")), "TLSv1.2"), ""))
+        assertThat(ask(tls(authority.clientContext(null), "TLSv1.3"), "")).isEqualTo("nobody");
+        assertThat(ask(tls(authority.clientContext(authority.client("shop")), "TLSv1.2"), ""))
                 .isEqualTo("client shop");
         // It follows the handshake at once, and is more than is read before that is done.
-        assertThat(ask(tls(authority.context(authority.node("node2")), "TLSv1.3"), large))
+        assertThat(ask(tls(authority.clientContext(authority.node("node2")), "TLSv1.3"), large))
                 .isEqualTo("node node2" + large);
         assertThat(server.handshakes("ok")).isEqualTo(3);
     }
@@ -117,13 +117,13 @@ class TlsPortTest {
     @Test
     void a_weak_cipher_and_an_expired_certificate_are_refused_and_counted() throws IOException {
         start(Transport.NIO);
-        SSLSocket weak = tls(authority.context(null), "TLSv1.2");
+        SSLSocket weak = tls(authority.clientContext(null), "TLSv1.2");
         weak.setEnabledCipherSuites(new String[] {"TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA256"});
         Issued expired = authority.issue(
                 "old", "old", builder -> builder.notAfter(Instant.now().minusSeconds(60)));
 
         assertThatThrownBy(weak::startHandshake).hasMessageContaining("handshake_failure");
-        assertThatThrownBy(() -> ask(tls(authority.context(expired), "TLSv1.3"), ""))
+        assertThatThrownBy(() -> ask(tls(authority.clientContext(expired), "TLSv1.3"), ""))
                 .isInstanceOf(IOException.class);
 
         server.awaitConnections(0);
@@ -140,8 +140,8 @@ class TlsPortTest {
     @Test
     void a_caller_may_change_keys_but_not_negotiate_again() throws IOException {
         start(Transport.NIO);
-        SSLSocket modern = tls(authority.context(null), "TLSv1.3");
-        SSLSocket older = tls(authority.context(null), "TLSv1.2");
+        SSLSocket modern = tls(authority.clientContext(null), "TLSv1.3");
+        SSLSocket older = tls(authority.clientContext(null), "TLSv1.2");
         ask(modern, "");
         ask(older, "");
 
@@ -160,13 +160,13 @@ class TlsPortTest {
     @Test
     void a_renewal_holds_for_new_connections_and_leaves_the_old_open() throws IOException {
         start(Transport.NIO);
-        SSLSocket kept = tls(authority.context(authority.client("shop")), "TLSv1.3");
+        SSLSocket kept = tls(authority.clientContext(authority.client("shop")), "TLSv1.3");
         ask(kept, "");
 
         Issued renewed = authority.node("node1");
         files.watch.look();
 
-        assertThat(tls(authority.context(null), "TLSv1.3").getSession().getPeerCertificates()[0])
+        assertThat(tls(authority.clientContext(null), "TLSv1.3").getSession().getPeerCertificates()[0])
                 .isEqualTo(renewed.bundle().getCertificate());
         assertThat(ask(kept, "")).isEqualTo("client shop");
     }
@@ -175,7 +175,7 @@ class TlsPortTest {
     @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
     void neither_a_connection_nor_a_session_outlives_its_authority(String protocol) throws IOException {
         start(Transport.NIO);
-        SSLContext shop = authority.context(authority.client("shop"));
+        SSLContext shop = authority.clientContext(authority.client("shop"));
         SSLSocket kept = tls(shop, protocol);
         ask(kept, "");
         assertThat(ask(tls(shop, protocol), "")).as("resumed").isEqualTo("client shop");
@@ -209,18 +209,18 @@ class TlsPortTest {
         Issued early = authority.issue(
                 "early", "early", builder -> builder.notBefore(Instant.now().plusSeconds(600)));
 
-        assertThat(refusalOf(authority.context(old), protocol)).contains("CN=old", "it expired at");
-        assertThat(refusalOf(authority.context(early), protocol)).contains("CN=early", "not valid before");
-        assertThat(refusalOf(authority.context(authority.server("web", "web")), protocol))
+        assertThat(refusalOf(authority.clientContext(old), protocol)).contains("CN=old", "it expired at");
+        assertThat(refusalOf(authority.clientContext(early), protocol)).contains("CN=early", "not valid before");
+        assertThat(refusalOf(authority.clientContext(authority.server("web", "web")), protocol))
                 .contains("CN=web", "client authentication");
-        assertThat(refusalOf(authority.context(authority.namesake().client("till")), protocol))
+        assertThat(refusalOf(authority.clientContext(authority.impostor().client("till")), protocol))
                 .contains("CN=till", "does not chain to a trusted CA");
     }
 
     @Test
     void a_caller_that_refuses_the_nodes_certificate_without_encryption_is_understood() throws IOException {
         start(Transport.NIO);
-        SSLEngine caller = authority.context(null).createSSLEngine();
+        SSLEngine caller = authority.clientContext(null).createSSLEngine();
         caller.setUseClientMode(true);
         ByteBuffer hello = ByteBuffer.allocate(caller.getSession().getPacketBufferSize());
         caller.wrap(ByteBuffer.allocate(0), hello);
@@ -246,7 +246,7 @@ class TlsPortTest {
                 builder -> builder.notAfter(Instant.now().plusSeconds(3_600)));
         Files.writeString(authority.file(), Files.readString(brief.file()), StandardOpenOption.APPEND);
         files.watch.look();
-        SSLContext shop = authority.context(brief.client("shop"));
+        SSLContext shop = authority.clientContext(brief.client("shop"));
         SSLSocket kept = tls(shop, "TLSv1.3");
         assertThat(ask(kept, "")).isEqualTo("client shop");
 
@@ -256,7 +256,7 @@ class TlsPortTest {
         assertThat(ask(kept, "")).isEqualTo("nobody");
         assertThat(refusalOf(shop, "TLSv1.3"))
                 .contains("CN=shop", "its CA certificate CN=Authority brief", "expired at");
-        assertThat(ask(tls(authority.context(authority.client("till")), "TLSv1.3"), ""))
+        assertThat(ask(tls(authority.clientContext(authority.client("till")), "TLSv1.3"), ""))
                 .isEqualTo("client till");
     }
 
@@ -267,8 +267,8 @@ class TlsPortTest {
         files.watch.look();
 
         assertThat(files.renewals).hasSize(1);
-        assertThat(ask(tls(authority.context(null), "TLSv1.3"), "")).isEqualTo("nobody");
-        assertThat(ask(tls(authority.context(null), "TLSv1.2"), "")).isEqualTo("nobody");
+        assertThat(ask(tls(authority.clientContext(null), "TLSv1.3"), "")).isEqualTo("nobody");
+        assertThat(ask(tls(authority.clientContext(null), "TLSv1.2"), "")).isEqualTo("nobody");
     }
 
     @Test
@@ -280,8 +280,8 @@ class TlsPortTest {
         plain("127.0.0.1").getOutputStream().write(new byte[] {22, 3, 1});
         server.awaitConnections(3);
 
-        server.ringAfter(Handshake.PATIENCE_MILLIS);
-        server.ringAfter(0);
+        server.advanceAndFireTimer(Handshake.PATIENCE_MILLIS);
+        server.advanceAndFireTimer(0);
 
         server.awaitConnections(1);
         assertThat(server.handshakes("late")).isEqualTo(2);
@@ -292,7 +292,7 @@ class TlsPortTest {
     @NeedsLoopbackAliases
     void a_source_that_crowds_displaces_only_itself() throws IOException {
         start(Transport.NIO, "limits.connections=6");
-        SSLSocket slow = tls(authority.context(null), "TLSv1.3");
+        SSLSocket slow = tls(authority.clientContext(null), "TLSv1.3");
         Socket first = plain("127.0.0.2");
         for (int i = 0; i < 10; i++) {
             plain("127.0.0.2");

@@ -23,7 +23,7 @@ class UploadTimeoutTest {
         private boolean takesLong;
 
         @Override
-        public void takesLong() {
+        public void releaseUnusedMemory() {
             takesLong = true;
         }
 
@@ -33,7 +33,7 @@ class UploadTimeoutTest {
         }
 
         @Override
-        public void giveUp(FailureCode code, String why) {
+        public void abort(FailureCode code, String why) {
             failure = code;
         }
     }
@@ -119,7 +119,7 @@ class UploadTimeoutTest {
         Scheduler.Cancellable first = watch.add(new Body());
         first.cancel();
         pass(2);
-        assertThat(scheduler.waiting()).isZero();
+        assertThat(scheduler.pendingTasks()).isZero();
         Body next = begun();
         pass(PATIENCE_SECONDS + 2);
         assertThat(next.failure).isEqualTo(FailureCode.REQUEST_TIMEOUT);

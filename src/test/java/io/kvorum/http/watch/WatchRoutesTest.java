@@ -19,7 +19,7 @@ import io.kvorum.testing.FakeFollowers;
 import io.kvorum.testing.LoggedLines;
 import io.kvorum.testing.Nginx;
 import io.kvorum.testing.RawHttp;
-import io.kvorum.testing.RawHttp.Answer;
+import io.kvorum.testing.RawHttp.Response;
 import io.kvorum.testing.TestAccounts;
 import io.kvorum.version.Value;
 import io.kvorum.version.Versioned;
@@ -54,7 +54,7 @@ class WatchRoutesTest {
         api = ApiFixture.serving(settings);
         api.coordinator = question -> question instanceof ReadRequest read
                 ? Future.succeededFuture(ApiFixture.read(read.key(), stored))
-                : followers.answer(question);
+                : followers.handle(question);
     }
 
     @AfterEach
@@ -86,7 +86,7 @@ class WatchRoutesTest {
         return api.meters.get("kvorum.followers").gauge().value();
     }
 
-    private static void assertRefused(Answer answer, int status, String words) {
+    private static void assertRefused(Response answer, int status, String words) {
         assertThat(answer.status()).isEqualTo(status);
         assertThat(answer.json().getString("detail")).contains(words);
     }
@@ -101,8 +101,8 @@ class WatchRoutesTest {
                     .containsEntry("cache-control", "no-store");
             assertThat(followers.requests()).containsExactly(new WatchRequest("app/", false, true, true, null));
 
-            followers.tell(new WatchEvent.Resync("id0"), put("app/a", text("one")), SYNCED);
-            followers.tell(new WatchEvent.Delete("app/a"), new WatchEvent.Expire("app/b", "id2"));
+            followers.emit(new WatchEvent.Resync("id0"), put("app/a", text("one")), SYNCED);
+            followers.emit(new WatchEvent.Delete("app/a"), new WatchEvent.Expire("app/b", "id2"));
             followers.end(new WatchEvent.Failed(new KvorumException(FailureCode.PREFIX_TOO_LARGE, "It grew")));
 
             assertThat(stream.next()).isEqualTo(new Event("resync", "id0", new JsonObject()));
@@ -127,7 +127,7 @@ class WatchRoutesTest {
         Value document = new Value("{\r\n\n\"a\":\n1}".getBytes(UTF_8), null, true);
         Value bytes = new Value(new byte[] {-1, '\n', '\n'}, null);
         try (EventSource stream = watch(WATCH + "&values")) {
-            followers.tell(
+            followers.emit(
                     put(nasty, text(large)),
                     put("document", state(sibling("a", 1, document))),
                     put("siblings", state(sibling("a", 1, bytes), sibling("b", 1, document))),
@@ -163,7 +163,8 @@ class WatchRoutesTest {
             watch(WATCH).close();
             until(() -> !log.all().isEmpty());
             waiting(api.port(), "/kv/k?wait=60s").close();
-            until(() -> followers.open() == 0 && counted() == 0 && log.all().size() == 2);
+            until(() ->
+                    followers.openCount() == 0 && counted() == 0 && log.all().size() == 2);
 
             assertThat(log.all().get(0)).contains("GET /kv 200");
             assertThat(log.all().get(1)).contains("GET /kv/:key 499");
@@ -204,7 +205,7 @@ class WatchRoutesTest {
     void head_answers_the_headers_and_follows_nothing() {
         serve();
         assertThat(api.send("HEAD", WATCH).header("Content-Type")).isEqualTo("text/event-stream; charset=utf-8");
-        until(() -> followers.open() == 0 && counted() == 0);
+        until(() -> followers.openCount() == 0 && counted() == 0);
     }
 
     @Test
@@ -233,12 +234,12 @@ class WatchRoutesTest {
             assertRefused(api.send("GET", WATCH), 503, "limits.followers");
             assertRefused(api.send("GET", "/kv/k?wait=1s"), 503, "limits.followers");
 
-            Answer toBrowser = api.send("GET", WATCH, "Accept", "text/event-stream");
+            Response toBrowser = api.send("GET", WATCH, "Accept", "text/event-stream");
             assertThat(toBrowser.status()).isEqualTo(200);
             assertThat(toBrowser.text()).contains("event: stale\n", "too_many_followers");
 
             stored = text("one");
-            followers.tell(put("k", stored));
+            followers.emit(put("k", stored));
             assertThat(first.next().name()).isEqualTo("put");
             assertThat(second.read().status()).isEqualTo(200);
         }
@@ -275,7 +276,7 @@ class WatchRoutesTest {
                 return api.send("GET", "/kv/app/k", token).status() != 404;
             });
             stored = text("secret");
-            followers.tell(put("app/k", stored));
+            followers.emit(put("app/k", stored));
 
             Event last = stream.next();
             assertThat(last.name()).isEqualTo("error");
@@ -294,12 +295,12 @@ class WatchRoutesTest {
         try (EventSource stuck = watch(WATCH);
                 EventSource reading = watch(WATCH)) {
             for (int i = 0; i < told; i++) {
-                followers.tell(large);
+                followers.emit(large);
                 assertThat(reading.next().name()).isEqualTo("put");
             }
             assertThat(stuck.head().status()).isEqualTo(200);
             assertThat(followers.pulls()).isLessThan(2 * told);
-            assertThat(api.admission.bodies().taken()).isZero();
+            assertThat(api.admission.bodies().reservedBytes()).isZero();
 
             Future<Void> stopped = api.shutDown();
 
@@ -347,13 +348,13 @@ class WatchRoutesTest {
         assertThat(followers.requests()).isEmpty();
 
         for (String known : new String[] {ETAG, "*"}) {
-            Answer unchanged = api.send("GET", "/kv/k?wait=20ms", "If-None-Match", known);
+            Response unchanged = api.send("GET", "/kv/k?wait=20ms", "If-None-Match", known);
             assertThat(unchanged.status()).isEqualTo(304);
             assertThat(unchanged.header("ETag")).isEqualTo(ETAG);
         }
         try (RawHttp wait = waiting(api.port(), "/kv/k?wait=60s", "If-None-Match", ETAG)) {
             stored = Versioned.empty();
-            followers.tell(new WatchEvent.Delete("k"));
+            followers.emit(new WatchEvent.Delete("k"));
             assertThat(wait.read().status()).isEqualTo(404);
         }
     }
@@ -371,7 +372,7 @@ class WatchRoutesTest {
             }
             api.clock.pause();
             stored = text("one");
-            followers.tell(put("k", stored));
+            followers.emit(put("k", stored));
 
             assertThat(wait.read().status()).isEqualTo(200);
             api.clock.resume();
@@ -384,19 +385,19 @@ class WatchRoutesTest {
     void nginx_passes_events_and_waits_on_at_once() throws IOException {
         serve();
         String node = "127.0.0.1:" + api.port();
-        try (Nginx deployed = Nginx.deployed(directory, node, node, node);
-                Nginx plain = Nginx.with(directory, "proxy_pass http://" + node + ";");
+        try (Nginx deployed = Nginx.withShippedConfig(directory, node, node, node);
+                Nginx plain = Nginx.withDirectives(directory, "proxy_pass http://" + node + ";");
                 EventSource stream = new EventSource(deployed.port(), WATCH, "Last-Event-ID", "id0");
                 EventSource behindDefaults = new EventSource(plain.port(), WATCH);
                 RawHttp wait = waiting(deployed.port(), "/kv/k?wait=60s")) {
             stored = text("one");
-            followers.tell(put("k", stored));
+            followers.emit(put("k", stored));
 
             assertThat(stream.next().name()).isEqualTo("put");
             assertThat(behindDefaults.next().name()).isEqualTo("put");
             assertThat(wait.read().status()).isEqualTo(200);
             assertThat(followers.requests().get(0).since()).isEqualTo("id0");
         }
-        until(() -> followers.open() == 0);
+        until(() -> followers.openCount() == 0);
     }
 }

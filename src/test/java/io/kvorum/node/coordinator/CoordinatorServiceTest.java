@@ -106,7 +106,7 @@ class CoordinatorServiceTest {
         CoordinatorService service = started(both);
         assertThat(view.topology()).isEqualTo(both);
 
-        service.clusterHandlers().answer(new Leave("node2", true));
+        service.clusterHandlers().dispatch(new Leave("node2", true));
 
         assertThat(seenAtTheGate).containsExactly(both);
         assertThat(view.topology().memberIds()).containsExactly("node1");

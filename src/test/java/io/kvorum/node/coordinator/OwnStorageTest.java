@@ -137,17 +137,17 @@ class OwnStorageTest {
     void nothing_is_read_that_this_node_may_not_answer_yet() {
         readGate.unconfirmed();
         Future<Record> fetched = storage.fetch("key", 0);
-        Future<Replicas.Look> looked = storage.look("key", 1, false, 0);
+        Future<Replicas.Lookup> looked = storage.lookup("key", 1, false, 0);
 
         assertThat(((KvorumException) fetched.cause()).code()).isEqualTo(FailureCode.NOT_READY);
-        assertThat(looked.result()).isEqualTo(Replicas.Look.UNKNOWN);
+        assertThat(looked.result()).isEqualTo(Replicas.Lookup.UNKNOWN);
         assertThat(asked).isEmpty();
     }
 
     @Test
     void keys_that_this_node_may_answer_are_read() {
         storage.fetch("key", 0);
-        storage.look("key", 1, false, 0);
+        storage.lookup("key", 1, false, 0);
         assertThat(kinds()).containsExactly(Fetch.class, Look.class);
     }
 
@@ -166,7 +166,7 @@ class OwnStorageTest {
         Future<KeysResponse> held = storage.keys(new KeysRequest("", null, 9, 11, null, true, null), 0);
         answer(0, page);
         assertThat(((Fetch) asked.get(1)).wanted()).map(Wanted::key).containsExactly("a", "b");
-        answer(1, new Fetched(List.of(Found.of(record), Found.PUT_OFF)));
+        answer(1, new Fetched(List.of(Found.of(record), Found.OMITTED)));
         assertThat(held.result().records()).isEqualTo(Map.of("a", record));
 
         Future<KeysResponse> keysAlone = storage.keys(new KeysRequest("", null, 9, 11), 0);

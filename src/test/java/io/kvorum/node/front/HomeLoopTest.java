@@ -19,13 +19,14 @@ import org.junit.jupiter.api.Test;
  * such a write reports: "not applied" is correct only if no replica can have received it.
  */
 class HomeLoopTest {
-    private final HomeLoop home = new HomeLoop(new NodeBus(new DesertedBus(), "node1", 1), KvorumConfig.defaults());
-    private final PaxosCoordinator rounds = new HomeLoopPaxos(null, home);
+    private final HomeLoop home =
+            new HomeLoop(new NodeBus(new BusWithoutConsumers(), "node1", 1), KvorumConfig.defaults());
+    private final PaxosCoordinator paxos = new HomeLoopPaxos(null, home);
 
     /** A bus with no consumers, as after the home loop has stopped. No message is ever read, so the tests pass null payloads. */
-    private static final class DesertedBus implements Bus {
+    private static final class BusWithoutConsumers implements Bus {
         @Override
-        public <A> Future<A> ask(String address, BusMessage<A> question, long timeoutMillis) {
+        public <A> Future<A> ask(String address, BusMessage<A> message, long timeoutMillis) {
             return Future.failedFuture(new KvorumException(FailureCode.NOT_READY, "No consumer at " + address));
         }
 
@@ -35,18 +36,18 @@ class HomeLoopTest {
         }
     }
 
-    private static Outcome outcome(Future<?> failed) {
+    private static Outcome outcomeOfFailure(Future<?> failed) {
         return ((KvorumException) failed.cause()).code().outcome();
     }
 
     @Test
-    void write_that_was_sent_nowhere_is_not_applied() {
-        assertThat(outcome(rounds.write(null, null))).isEqualTo(Outcome.NOT_APPLIED);
+    void write_not_yet_sent_to_any_replica_fails_as_not_applied() {
+        assertThat(outcomeOfFailure(paxos.write(null, null))).isEqualTo(Outcome.NOT_APPLIED);
     }
 
     @Test
-    void write_that_a_replica_may_hold_has_an_unknown_outcome() {
-        assertThat(outcome(rounds.finish(null, null))).isEqualTo(Outcome.UNKNOWN);
-        assertThat(outcome(home.learnt("node2:7000", null))).isEqualTo(Outcome.UNKNOWN);
+    void write_already_sent_to_a_replica_fails_with_an_unknown_outcome() {
+        assertThat(outcomeOfFailure(paxos.finish(null, null))).isEqualTo(Outcome.UNKNOWN);
+        assertThat(outcomeOfFailure(home.awaitTopology("node2:7000", null))).isEqualTo(Outcome.UNKNOWN);
     }
 }

@@ -44,7 +44,7 @@ class DiskMetersTest {
 
     @Test
     void a_disk_that_fills_up_is_seen_while_the_node_writes_nothing() throws IOException {
-        disk.limitTo(10_000);
+        disk.setCapacity(10_000);
         started(500);
         assertThat(gauge("kvorum.disk.free.bytes")).isEqualTo(10_000);
 
@@ -67,7 +67,7 @@ class DiskMetersTest {
 
     @Test
     void of_a_disk_that_never_answers_scrapes_get_what_it_last_said_and_it_is_asked_once() throws IOException {
-        disk.limitTo(10_000);
+        disk.setCapacity(10_000);
         write("wal-1.ndjson", 100);
         started(0);
 
@@ -76,7 +76,7 @@ class DiskMetersTest {
 
         assertThat(gauge("kvorum.disk.free.bytes")).isEqualTo(9_900);
         assertThat(gauge("kvorum.wal.bytes")).isEqualTo(100);
-        assertThat(background.waiting()).isEqualTo(1);
+        assertThat(background.pendingTasks()).isEqualTo(1);
     }
 
     @Test
@@ -93,6 +93,6 @@ class DiskMetersTest {
     @Test
     void nothing_is_left_to_run_after_a_stop() {
         started(0).stop();
-        assertThat(scheduler.waiting()).isZero();
+        assertThat(scheduler.pendingTasks()).isZero();
     }
 }

@@ -46,7 +46,7 @@ class LoopDelayTest {
     void nothing_is_left_to_run_after_a_stop() {
         delay.start();
         delay.stop();
-        assertThat(scheduler.waiting()).isZero();
+        assertThat(scheduler.pendingTasks()).isZero();
     }
 
     @Test

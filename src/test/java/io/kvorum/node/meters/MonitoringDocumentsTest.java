@@ -47,7 +47,7 @@ class MonitoringDocumentsTest {
         settings.add(accounts.setting());
         settings.add("storage.quotas=cache:=40%");
         try (TestNodes nodes = new TestNodes(directory.resolve("data")).with(settings.toArray(String[]::new))) {
-            nodes.startUnmet("node1");
+            nodes.startWithoutAwaitingPeers("node1");
             assertThat(Http.get(nodes.url("node1", "/kv/a")).status()).isEqualTo(401);
             Http.post(nodes.url("node1", "/kv"), "[{}]", "Authorization", writer);
             scrape = Http.get(nodes.url("node1", "/metrics"), "Authorization", monitor)

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 @ExtendWith(VertxExtension.class)
 @Tag("long")
 class BootstrapNodesTest extends NodesTest {
-    private static final int KEYS = Coverage.deeper(40, 150);
+    private static final int KEYS = Coverage.byDepth(40, 150);
 
     private void put(String node) {
         for (int i = 0; i < KEYS; i++) {
@@ -133,7 +133,7 @@ class BootstrapNodesTest extends NodesTest {
         lines.start();
         logger.addAppender(lines);
         try {
-            Future<Node> twin = nodes.startTwin("node2", vertx);
+            Future<Node> twin = nodes.startDuplicate("node2", vertx);
             String found = "Another process is running as node2 at " + nodes.address("node2");
             await().atMost(PATIENCE).until(() -> List.copyOf(lines.list).stream()
                     .anyMatch(line -> line.getFormattedMessage().startsWith(found)));
@@ -153,10 +153,10 @@ class BootstrapNodesTest extends NodesTest {
         nodes.start(3);
         put("node1");
         List.of("node1", "node2", "node3").forEach(nodes::stop);
-        nodes.moveAll();
+        nodes.reassignPorts();
 
-        nodes.startUnmet("node3");
-        nodes.startUnmet("node1");
+        nodes.startWithoutAwaitingPeers("node3");
+        nodes.startWithoutAwaitingPeers("node1");
         nodes.start("node2");
 
         assertThat(read("node2")).containsOnly(200);
@@ -167,10 +167,10 @@ class BootstrapNodesTest extends NodesTest {
         nodes.start(3);
         put("node1");
         List.of("node1", "node2", "node3").forEach(nodes::stop);
-        nodes.moveAll();
+        nodes.reassignPorts();
 
-        nodes.rejoinUnmet("node3", "node2");
-        nodes.rejoinUnmet("node2", "node1");
+        nodes.rejoinWithoutAwaitingPeers("node3", "node2");
+        nodes.rejoinWithoutAwaitingPeers("node2", "node1");
         nodes.rejoin("node1", "node3");
 
         assertThat(read("node2")).containsOnly(200);

@@ -139,7 +139,7 @@ class DiscoveryTest {
         discovery.stop();
         assertThat(start.failed()).isTrue();
         time.advance(10_000);
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 
     @Test

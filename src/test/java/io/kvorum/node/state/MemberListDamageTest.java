@@ -63,7 +63,7 @@ class MemberListDamageTest {
         Map<String, byte[]> changed = new TreeMap<>(SOUND);
         changed.put(StateFile.PLACEMENT.name(), StateFile.PLACEMENT.encoder().apply(CONFIG.placement()));
         changed.put(file, content);
-        return FaultyDisk.holding(changed);
+        return FaultyDisk.withFiles(changed);
     }
 
     private static List<byte[]> damaged(byte[] sound) {
@@ -125,7 +125,7 @@ class MemberListDamageTest {
 
     @Test
     void a_settled_list_that_was_moved_away_leaves_a_node_that_holds_nothing_for_sure() throws IOException {
-        FaultyDisk disk = FaultyDisk.holding(Map.of(StateFile.TOPOLOGY.name(), GROWN.toJson()));
+        FaultyDisk disk = FaultyDisk.withFiles(Map.of(StateFile.TOPOLOGY.name(), GROWN.toJson()));
         assertThat(read(disk, false).settled().isMember("node1")).isFalse();
     }
 

@@ -11,7 +11,7 @@ class SecuredMarkTest {
     @Test
     void a_full_disk_draws_a_warning_and_still_keeps_the_mark() throws IOException {
         FaultyDisk disk = new FaultyDisk();
-        disk.limitTo(0);
+        disk.setCapacity(0);
 
         try (LoggedLines log = LoggedLines.of(SecuredMark.class.getName())) {
             SecuredMark.write(disk);

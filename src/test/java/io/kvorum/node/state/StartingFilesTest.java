@@ -1,10 +1,10 @@
 package io.kvorum.node.state;
 
-import static io.kvorum.testing.Topologies.applied;
 import static io.kvorum.testing.Topologies.founded;
 import static io.kvorum.testing.Topologies.ids;
 import static io.kvorum.testing.Topologies.moving;
 import static io.kvorum.testing.Topologies.switched;
+import static io.kvorum.testing.Topologies.withApplicants;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 
 class StartingFilesTest {
 
-    private static final Topology JOINING = applied(founded("a"), "b");
+    private static final Topology JOINING = withApplicants(founded("a"), "b");
     private static final VoterState VOTER = new VoterState(
             new Placement(1, Ring.DEFAULT_VNODES),
             VotingRights.fresh("b", VoterLists.NONE, () -> 7),
@@ -68,7 +68,7 @@ class StartingFilesTest {
     @Test
     void a_member_takes_the_n_of_its_cluster_unless_it_was_given_one() throws IOException {
         assertThat(start(founded("ab"), 5).quorum()).isEqualTo(QuorumSpec.majoritiesOf(5));
-        assertThat(start(founded("ab"), 5, "quorum.n=3").quorum()).isEqualTo(Rings.USUAL);
+        assertThat(start(founded("ab"), 5, "quorum.n=3").quorum()).isEqualTo(Rings.DEFAULT_QUORUM);
     }
 
     @Test

@@ -62,7 +62,7 @@ class StartingPlacementTest {
     void without_a_readable_file_the_configuration_counts_and_is_remembered() throws IOException {
         byte[] sound = spreadBy(THREE).files().get(StateFile.PLACEMENT.name());
         for (int length = 0; length < sound.length; length++) {
-            FaultyDisk disk = FaultyDisk.holding(Map.of(StateFile.PLACEMENT.name(), Arrays.copyOf(sound, length)));
+            FaultyDisk disk = FaultyDisk.withFiles(Map.of(StateFile.PLACEMENT.name(), Arrays.copyOf(sound, length)));
             keep(disk, new Placement(2, 10), false);
             assertThat(new String(disk.files().get(StateFile.PLACEMENT.name()), UTF_8))
                     .startsWith("{\"n\":2,\"vnodes\":10,");

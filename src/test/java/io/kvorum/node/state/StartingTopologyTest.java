@@ -26,7 +26,7 @@ class StartingTopologyTest {
         String configured =
                 Stream.of(peers).map(peer -> peer.id() + "=" + peer.address()).collect(Collectors.joining(","));
         KvorumConfig config = Configs.of("node.id=node1", "cluster.peers=" + configured);
-        FaultyDisk disk = FaultyDisk.holding(Map.of(StateFile.TOPOLOGY.name(), onDisk.toJson()));
+        FaultyDisk disk = FaultyDisk.withFiles(Map.of(StateFile.TOPOLOGY.name(), onDisk.toJson()));
         return StartingTopology.read(new StateDirectory(disk, new ManualClock(), false), config, address)
                 .members();
     }

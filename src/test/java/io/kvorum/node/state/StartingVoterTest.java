@@ -24,7 +24,7 @@ class StartingVoterTest {
     private final byte[] file = VoterCodec.encode(state);
 
     private FaultyDisk disk() {
-        return FaultyDisk.holding(Map.of(StateFile.VOTER.name(), file, StateFile.INCARNATIONS.name(), new byte[1]));
+        return FaultyDisk.withFiles(Map.of(StateFile.VOTER.name(), file, StateFile.INCARNATIONS.name(), new byte[1]));
     }
 
     private static StateDirectory directory(FaultyDisk disk) {
@@ -54,7 +54,7 @@ class StartingVoterTest {
 
     @Test
     void restored_copy_makes_a_new_voter() throws IOException {
-        FaultyDisk disk = FaultyDisk.holding(Map.of(StateFile.VOTER.name(), file));
+        FaultyDisk disk = FaultyDisk.withFiles(Map.of(StateFile.VOTER.name(), file));
         assertForgotten(StoredState.readVoter(directory(disk), false), disk);
     }
 

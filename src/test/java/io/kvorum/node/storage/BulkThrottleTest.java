@@ -28,7 +28,7 @@ class BulkThrottleTest {
         rig.tables.withFaults(fault -> fault == SimTable.Fault.FULL && isTableFull);
         Future<StorageService> opened =
                 StorageService.open(rig.ports, StorageRig.settings().with(EngineType.DISK), Retention.FOR_EVER, rig);
-        rig.settle();
+        rig.runUntilIdle();
         service = opened.result();
         rig.tables.latest().setLagging(true);
     }
@@ -36,14 +36,14 @@ class BulkThrottleTest {
     private Future<StorageMessages.MergeResults> receive(String key) {
         Future<StorageMessages.MergeResults> received =
                 service.handle(new StorageMessages.Receive(List.of(Versions.first(key, "a", 1, "v"))));
-        rig.settle();
+        rig.runUntilIdle();
         return received;
     }
 
     private void pass(long millis) {
         for (long passed = 0; passed < millis; passed += BulkThrottle.PAUSE_MILLIS) {
             rig.clock.advanceMillis(BulkThrottle.PAUSE_MILLIS);
-            rig.settle();
+            rig.runUntilIdle();
         }
     }
 
@@ -70,7 +70,7 @@ class BulkThrottleTest {
                 .isInstanceOfSatisfying(KvorumException.class, refusal -> assertThat(refusal.code())
                         .isEqualTo(FailureCode.OVERLOADED));
         Future<?> write = service.handle(new StorageMessages.Merge(List.of(Versions.first("c", "a", 1, "v"))));
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(write.succeeded()).isTrue();
         assertThat(service.keyCount()).isEqualTo(2);
 
@@ -82,11 +82,11 @@ class BulkThrottleTest {
     void the_delay_includes_a_slow_step_and_late_timers() {
         Future<?> page = service.handle(new StorageMessages.Receive(List.of(Versions.first("a", "a", 1, "v"))));
         rig.clock.advanceMillis(BulkThrottle.MAX_DELAY_MILLIS / 2);
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(page.isComplete()).isFalse();
 
         rig.clock.advanceMillis(BulkThrottle.MAX_DELAY_MILLIS / 2);
-        rig.settle();
+        rig.runUntilIdle();
 
         assertThat(page.succeeded()).isTrue();
     }
@@ -102,7 +102,7 @@ class BulkThrottleTest {
         receive("a");
         pass(BulkThrottle.MAX_DELAY_MILLIS);
 
-        rig.disk.limitTo(0);
+        rig.disk.setCapacity(0);
         pass(1_000);
 
         assertPageFindsTheDiskFull();
@@ -115,7 +115,7 @@ class BulkThrottleTest {
 
         isTableFull = true;
         service.handle(new StorageMessages.Merge(List.of(Versions.first("c", "a", 1, "v"))));
-        rig.settle();
+        rig.runUntilIdle();
 
         assertPageFindsTheDiskFull();
     }

@@ -123,7 +123,7 @@ class DifferingBucketsTest {
 
         cuts = Integer.MAX_VALUE;
         assertThat(narrowed(this::answer).failed()).isTrue();
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 
     /** As after an interrupted cleanup, this node has one in 16 of the other node's records, and one of its own. */

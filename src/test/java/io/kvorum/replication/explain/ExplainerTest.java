@@ -70,8 +70,8 @@ class ExplainerTest {
         Replicas replicas = (Replicas) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Replicas.class}, (proxy, method, arguments) -> {
                     calls.add(method.getName());
-                    return method.getName().equals("look")
-                            ? Future.succeededFuture(Replicas.Look.UNKNOWN)
+                    return method.getName().equals("lookup")
+                            ? Future.succeededFuture(Replicas.Lookup.UNKNOWN)
                             : held.getOrDefault((String) arguments[0], Future.succeededFuture());
                 });
         return new Explainer(
@@ -98,7 +98,7 @@ class ExplainerTest {
                 .isEqualTo(
                         "The replicas differ: a read would return \"green\". c is stale, and the next read or anti-entropy run will repair"
                                 + " it.");
-        assertThat(calls).containsExactlyInAnyOrder("look", "fetch");
+        assertThat(calls).containsExactlyInAnyOrder("lookup", "fetch");
     }
 
     @Test

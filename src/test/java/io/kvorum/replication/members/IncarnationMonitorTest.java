@@ -538,27 +538,27 @@ class IncarnationMonitorTest {
     @Test
     void new_node_is_acquainted_once_it_has_heard_from_anybody() {
         IncarnationMonitor watch = watch(5, earlier, false);
-        assertThat(watch.isAcquainted()).isFalse();
+        assertThat(watch.hasCheckedMemberList()).isFalse();
 
         watch.hear("node2", OTHER, null);
 
-        assertThat(watch.isAcquainted()).isTrue();
+        assertThat(watch.hasCheckedMemberList()).isTrue();
         assertThat(answersReads()).isFalse();
     }
 
     @Test
     void node_that_has_heard_from_others_before_it_was_restarted_is_acquainted() {
         Incarnations known = earlier.heard("node2", Incarnation.parse(OTHER)).startedAgain(entropy);
-        assertThat(watch(5, known, false).isAcquainted()).isTrue();
+        assertThat(watch(5, known, false).hasCheckedMemberList()).isTrue();
     }
 
     @Test
     void node_that_heard_from_nobody_before_it_was_restarted_is_not_acquainted() {
-        assertThat(watch(5, started, false).isAcquainted()).isFalse();
+        assertThat(watch(5, started, false).hasCheckedMemberList()).isFalse();
     }
 
     @Test
     void lone_node_needs_to_be_acquainted_with_nobody() {
-        assertThat(watch(1, earlier, false).isAcquainted()).isTrue();
+        assertThat(watch(1, earlier, false).hasCheckedMemberList()).isTrue();
     }
 }

@@ -14,7 +14,8 @@ class LocalMemberTest {
     private static final Member SELF = new Member("node1", "kv1:1");
     private static final Topology TWO = Topology.initial(List.of(SELF, new Member("node2", "kv2:1")));
 
-    private final Membership membership = new Membership(TWO, Rings.USUAL, 8, saved -> Future.succeededFuture());
+    private final Membership membership =
+            new Membership(TWO, Rings.DEFAULT_QUORUM, 8, saved -> Future.succeededFuture());
     private Map<String, String> attributes = Map.of("level", "2");
     private final LocalMember own = new LocalMember(SELF, () -> attributes, membership);
 

@@ -24,7 +24,7 @@ class MembershipTest {
     private final List<Topology> saved = new ArrayList<>();
     private final List<Promise<Void>> saves = new ArrayList<>();
     private final Topology initial = Topology.initial(List.of(NODE1));
-    private final Membership membership = new Membership(initial, Rings.USUAL, 10, topology -> {
+    private final Membership membership = new Membership(initial, Rings.DEFAULT_QUORUM, 10, topology -> {
         saved.add(topology);
         saves.add(Promise.promise());
         return saves.get(saves.size() - 1).future();
@@ -59,7 +59,7 @@ class MembershipTest {
     @Test
     void store_that_throws_fails_the_change_and_not_the_next() {
         List<String> attempts = new ArrayList<>();
-        Membership broken = new Membership(initial, Rings.USUAL, 10, topology -> {
+        Membership broken = new Membership(initial, Rings.DEFAULT_QUORUM, 10, topology -> {
             attempts.add("save");
             if (attempts.size() == 1) {
                 throw new IllegalStateException("no disk");
@@ -98,7 +98,7 @@ class MembershipTest {
 
     @Test
     void change_made_by_a_listener_comes_after_the_one_it_heard_of() {
-        Membership immediate = new Membership(initial, Rings.USUAL, 10, topology -> Future.succeededFuture());
+        Membership immediate = new Membership(initial, Rings.DEFAULT_QUORUM, 10, topology -> Future.succeededFuture());
         List<String> heard = new ArrayList<>();
         immediate.addListener((after, before, now) -> {
             if (!after.isMember("node3")) {
@@ -170,8 +170,10 @@ class MembershipTest {
 
     @Test
     void nodes_that_learn_from_each_other_agree() {
-        Membership one = new Membership(initial.join(NODE2), Rings.USUAL, 10, topology -> Future.succeededFuture());
-        Membership other = new Membership(initial.join(NODE3), Rings.USUAL, 10, topology -> Future.succeededFuture());
+        Membership one =
+                new Membership(initial.join(NODE2), Rings.DEFAULT_QUORUM, 10, topology -> Future.succeededFuture());
+        Membership other =
+                new Membership(initial.join(NODE3), Rings.DEFAULT_QUORUM, 10, topology -> Future.succeededFuture());
         one.learn(other.topology());
         other.learn(one.topology());
 
@@ -210,8 +212,8 @@ class MembershipTest {
 
     @Test
     void a_change_of_attributes_builds_no_ring() {
-        Membership kept =
-                new Membership(Topologies.founded("abc"), Rings.USUAL, 20, topology -> Future.succeededFuture());
+        Membership kept = new Membership(
+                Topologies.founded("abc"), Rings.DEFAULT_QUORUM, 20, topology -> Future.succeededFuture());
         Ring before = kept.ring();
 
         kept.describe("a", Map.of("tls", "yes"));

@@ -1,11 +1,11 @@
 package io.kvorum.replication.moves;
 
-import static io.kvorum.testing.Topologies.applied;
 import static io.kvorum.testing.Topologies.founded;
 import static io.kvorum.testing.Topologies.ids;
+import static io.kvorum.testing.Topologies.withApplicants;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.cluster.Applicant.Room;
+import io.kvorum.cluster.Applicant.StorageCapacity;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.status.NodeStatus;
 import io.kvorum.replication.members.Membership;
@@ -19,7 +19,7 @@ class CapacityTest implements MovePorts {
     private static final long MIB = 1 << 20;
 
     private final Membership membership =
-            new Membership(founded("abcd"), Rings.USUAL, 20, topology -> Future.succeededFuture());
+            new Membership(founded("abcd"), Rings.DEFAULT_QUORUM, 20, topology -> Future.succeededFuture());
     private final FitCheck fit = new FitCheck(membership, this, null, node -> false);
     private final OperatorRequests requests = new OperatorRequests(membership, fit, this, null, () -> true);
     private long limitBytes = 101 * MIB;
@@ -38,15 +38,17 @@ class CapacityTest implements MovePorts {
 
     @Test
     void a_node_does_not_join_immediately_unless_it_can_hold_its_share() {
-        assertThat(fit.requireRoom("e", new Room(false, 59 * MIB), 0.6).cause())
+        assertThat(fit.requireRoom("e", new StorageCapacity(false, 59 * MIB), 0.6)
+                        .cause())
                 .hasMessageContaining("e would hold 60.0 MiB in memory, but its limit is 59.0 MiB");
-        assertThat(fit.requireRoom("e", new Room(false, 61 * MIB), 0.6).succeeded())
+        assertThat(fit.requireRoom("e", new StorageCapacity(false, 61 * MIB), 0.6)
+                        .succeeded())
                 .isTrue();
     }
 
     @Test
     void a_dead_member_is_not_replaced_by_a_node_that_cannot_hold_its_share() {
-        membership.change(topology -> applied(topology, "e"));
+        membership.change(topology -> withApplicants(topology, "e"));
         limitBytes = 50 * MIB;
 
         assertThat(requests.set(new LayoutRequest(null, null, null, null, ids("abce")), false, false, 0)

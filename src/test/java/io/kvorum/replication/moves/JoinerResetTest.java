@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A joining node with one leftover record, whose removal waits for the store's thread. */
 class JoinerResetTest implements MovePorts, CleanupStorage {
-    private static final List<Replicas.Held> LEFTOVERS =
+    private static final List<Replicas.DigestedRecord> LEFTOVERS =
             List.of(InstantReplicas.held(Versions.first("key", "node1@a", 1_000, "v")));
 
     /** The condition of each removal that waits. */
@@ -55,7 +55,7 @@ class JoinerResetTest implements MovePorts, CleanupStorage {
     }
 
     @Override
-    public Future<Boolean> remove(Replicas.Held held, BooleanSupplier isAllowed) {
+    public Future<Boolean> remove(Replicas.DigestedRecord held, BooleanSupplier isAllowed) {
         if (isReturnedByBulkRemoval) {
             // The record of the first page, which precedes the bulk removal.
             isReturnedByBulkRemoval = false;

@@ -1,8 +1,8 @@
 package io.kvorum.replication.moves;
 
-import static io.kvorum.testing.Topologies.applied;
 import static io.kvorum.testing.Topologies.founded;
 import static io.kvorum.testing.Topologies.ids;
+import static io.kvorum.testing.Topologies.withApplicants;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class LayoutRequestTest {
 
-    private static final Topology CLUSTER = applied(founded("abcd").leave("d"), "ef");
+    private static final Topology CLUSTER = withApplicants(founded("abcd").leave("d"), "ef");
     private static final QuorumSpec PRESENT = new QuorumSpec(3, 3, 1);
 
     private static QuorumSpec quorum(Integer n, Integer w, Integer r) {

@@ -1,9 +1,9 @@
 package io.kvorum.replication.moves;
 
-import static io.kvorum.testing.Topologies.applied;
 import static io.kvorum.testing.Topologies.founded;
 import static io.kvorum.testing.Topologies.ids;
 import static io.kvorum.testing.Topologies.moving;
+import static io.kvorum.testing.Topologies.withApplicants;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cluster.Topology;
@@ -33,7 +33,7 @@ class MovePlanTest {
     }
 
     private static MovePlan growing(NodeStatus a, NodeStatus b, NodeStatus c) {
-        Topology moving = moving(applied(founded("a"), "bc"), new RingMembers(ids("abc")), Rings.USUAL);
+        Topology moving = moving(withApplicants(founded("a"), "bc"), new RingMembers(ids("abc")), Rings.DEFAULT_QUORUM);
         Layout layout = Layout.of(moving, QuorumSpec.majoritiesOf(1), 8);
         return MovePlan.of(layout, layout.next(), Map.of("a", a, "b", b, "c", c));
     }

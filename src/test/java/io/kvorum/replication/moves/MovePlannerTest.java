@@ -1,12 +1,12 @@
 package io.kvorum.replication.moves;
 
-import static io.kvorum.testing.Topologies.applied;
-import static io.kvorum.testing.Topologies.calledOff;
 import static io.kvorum.testing.Topologies.founded;
 import static io.kvorum.testing.Topologies.ids;
 import static io.kvorum.testing.Topologies.moving;
 import static io.kvorum.testing.Topologies.switched;
-import static io.kvorum.testing.Topologies.wanting;
+import static io.kvorum.testing.Topologies.withApplicants;
+import static io.kvorum.testing.Topologies.withMoveCancelled;
+import static io.kvorum.testing.Topologies.withRequestedChange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cluster.LayoutChange;
@@ -33,11 +33,11 @@ import org.junit.jupiter.api.Test;
 
 class MovePlannerTest {
 
-    private final Topology waiting = applied(founded("abc"), "d");
+    private final Topology waiting = withApplicants(founded("abc"), "d");
     private final Topology moving = moving(waiting, "abcd");
     private final Map<String, Readiness> unusual = new TreeMap<>();
     private final Set<String> down = new TreeSet<>();
-    private QuorumSpec present = Rings.USUAL;
+    private QuorumSpec present = Rings.DEFAULT_QUORUM;
     private boolean takesNewcomersQuorum = true;
     private boolean votersAreMembers = true;
     private boolean votersAreSettled = true;
@@ -77,14 +77,14 @@ class MovePlannerTest {
     }
 
     private static Topology naming(Topology topology, String id, String zone) {
-        return topology.describe(id, Map.of(MemberEntry.ZONE, zone, MemberEntry.QUORUM, Rings.USUAL.text()));
+        return topology.describe(id, Map.of(MemberEntry.ZONE, zone, MemberEntry.QUORUM, Rings.DEFAULT_QUORUM.text()));
     }
 
     @Test
     void a_move_takes_in_the_joining_nodes_that_answer() {
         down.add("e");
 
-        assertThat(begun(applied(waiting, "e")).members().ids()).isEqualTo(ids("abcd"));
+        assertThat(begun(withApplicants(waiting, "e")).members().ids()).isEqualTo(ids("abcd"));
         assertThat(next(founded("abc"))).isEqualTo(new MovePlanner.Rest());
     }
 
@@ -108,7 +108,7 @@ class MovePlannerTest {
 
     @Test
     void the_wait_for_a_member_that_is_to_leave_names_the_way_around_it() {
-        Topology leaving = wanting(founded("abcd"), LayoutChange.removing(ids("d")));
+        Topology leaving = withRequestedChange(founded("abcd"), LayoutChange.removing(ids("d")));
         unusual.put("d", new Readiness(0, 0, Copy.OPEN));
 
         assertThat(waited(leaving).detail()).contains("waiting for d", "kvorum cluster leave --force");
@@ -140,17 +140,17 @@ class MovePlannerTest {
     void no_move_begins_without_members_that_a_quorum_of_either_layout_needs() {
         Topology five = founded("abcde");
         die("e");
-        assertThat(waited(wanting(five, LayoutChange.NONE.withQuorum(new QuorumSpec(3, 3, 1))))
+        assertThat(waited(withRequestedChange(five, LayoutChange.NONE.withQuorum(new QuorumSpec(3, 3, 1))))
                         .detail())
                 .contains("cannot run without e");
 
-        Topology toFiveCopies = wanting(five, LayoutChange.NONE.withQuorum(QuorumSpec.majoritiesOf(5)));
+        Topology toFiveCopies = withRequestedChange(five, LayoutChange.NONE.withQuorum(QuorumSpec.majoritiesOf(5)));
         present = new QuorumSpec(3, 1, 1);
         assertThat(waited(toFiveCopies).nodes())
                 .as("e may have the only copy of a write")
                 .containsExactly("e");
 
-        present = Rings.USUAL;
+        present = Rings.DEFAULT_QUORUM;
         assertThat(begun(toFiveCopies).quorum().n()).isEqualTo(5);
         die("d");
         assertThat(waited(toFiveCopies).nodes()).containsExactly("d", "e");
@@ -174,7 +174,7 @@ class MovePlannerTest {
 
     @Test
     void a_move_waits_a_quarter_of_an_hour_for_a_member_and_a_minute_if_an_operator_has_removed_it() {
-        Topology removing = wanting(moving, LayoutChange.removing(ids("c")));
+        Topology removing = withRequestedChange(moving, LayoutChange.removing(ids("c")));
         unusual.put("c", Readiness.NONE);
         stop("c", Duration.ofSeconds(59));
         assertThat(waited(moving).detail()).contains("up to 15 minutes for c", "goes on without it");
@@ -202,11 +202,11 @@ class MovePlannerTest {
     void a_lone_member_waits_for_as_many_nodes_as_the_newcomers_expect_unless_it_was_told_its_n() {
         present = QuorumSpec.majoritiesOf(1);
 
-        assertThat(waited(applied(founded("a"), "b")).detail()).contains("Start one more node");
-        assertThat(begun(applied(founded("a"), "bc")).quorum()).isEqualTo(Rings.USUAL);
+        assertThat(waited(withApplicants(founded("a"), "b")).detail()).contains("Start one more node");
+        assertThat(begun(withApplicants(founded("a"), "bc")).quorum()).isEqualTo(Rings.DEFAULT_QUORUM);
 
         takesNewcomersQuorum = false;
-        assertThat(begun(applied(founded("a"), "b")).quorum()).isNull();
+        assertThat(begun(withApplicants(founded("a"), "b")).quorum()).isNull();
     }
 
     @Test
@@ -234,9 +234,10 @@ class MovePlannerTest {
 
     @Test
     void a_wanted_change_outlives_a_call_off_and_ends_with_its_switch() {
-        Topology shrinking = moving(wanting(founded("abcd"), new LayoutChange(null, null, List.of(), ids("d"))), "abc");
+        Topology shrinking =
+                moving(withRequestedChange(founded("abcd"), new LayoutChange(null, null, List.of(), ids("d"))), "abc");
 
-        assertThat(begun(calledOff(shrinking)).leaving()).containsExactly("d");
+        assertThat(begun(withMoveCancelled(shrinking)).leaving()).containsExactly("d");
         assertThat(next(shrinking)).isEqualTo(new Elect(shrinking.layout().switched(null)));
     }
 
@@ -244,14 +245,20 @@ class MovePlannerTest {
     void members_keep_their_zones_until_somebody_asks_for_them_anew() {
         Topology named = naming(naming(founded("ab"), "a", "east"), "b", "west");
         LayoutChange zonesOn = new LayoutChange(null, true, List.of(), List.of());
-        Topology renamed =
-                naming(switched(moving(named, begun(wanting(named, zonesOn)).members(), null)), "a", "typo");
+        Topology renamed = naming(
+                switched(
+                        moving(named, begun(withRequestedChange(named, zonesOn)).members(), null)),
+                "a",
+                "typo");
 
-        assertThat(waited(applied(renamed, "c")).detail())
+        assertThat(waited(withApplicants(renamed, "c")).detail())
                 .contains("node.zone is not set on c. Restart it with --set node.zone=NAME");
-        assertThat(begun(naming(applied(renamed, "c"), "c", "north")).members().zones())
+        assertThat(begun(naming(withApplicants(renamed, "c"), "c", "north"))
+                        .members()
+                        .zones())
                 .isEqualTo(Map.of("a", "east", "b", "west", "c", "north"));
-        assertThat(begun(wanting(renamed, zonesOn)).members().zones()).containsEntry("a", "typo");
+        assertThat(begun(withRequestedChange(renamed, zonesOn)).members().zones())
+                .containsEntry("a", "typo");
     }
 
     @Test

@@ -1,9 +1,9 @@
 package io.kvorum.replication.moves;
 
-import static io.kvorum.testing.Topologies.applied;
 import static io.kvorum.testing.Topologies.founded;
 import static io.kvorum.testing.Topologies.ids;
 import static io.kvorum.testing.Topologies.moving;
+import static io.kvorum.testing.Topologies.withApplicants;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.quorum.QuorumSpec;
@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 
 class OutagesTest {
 
-    private final Layout moving = Layout.of(moving(applied(founded("abc"), "de"), "abcde"), Rings.USUAL, 20);
+    private final Layout moving =
+            Layout.of(moving(withApplicants(founded("abc"), "de"), "abcde"), Rings.DEFAULT_QUORUM, 20);
     private final Outages outages = new Outages();
 
     private Outages observed(Layout layout, String up, long second) {
@@ -32,7 +33,7 @@ class OutagesTest {
 
     @Test
     void requests_that_the_current_layout_would_fail_too_do_not_count() {
-        Layout growing = Layout.of(moving(applied(founded("abcde"), "f"), "abcdef"), Rings.USUAL, 20);
+        Layout growing = Layout.of(moving(withApplicants(founded("abcde"), "f"), "abcdef"), Rings.DEFAULT_QUORUM, 20);
 
         observed(growing, "abcf", 0);
         assertThat(observed(growing, "abcf", 1_000).failsRequests()).isFalse();
@@ -43,7 +44,7 @@ class OutagesTest {
 
     @Test
     void reads_count_although_the_current_layout_serves_no_writes() {
-        Layout allWrite = Layout.of(moving(applied(founded("abc"), "de"), "abcde"), new QuorumSpec(3, 3, 1), 20);
+        Layout allWrite = Layout.of(moving(withApplicants(founded("abc"), "de"), "abcde"), new QuorumSpec(3, 3, 1), 20);
 
         observed(allWrite, "ab", 0);
         assertThat(observed(allWrite, "ab", 60).failsRequests()).isTrue();
@@ -83,7 +84,7 @@ class OutagesTest {
 
     @Test
     void before_a_move_a_member_is_given_five_seconds_and_no_lack_of_a_quorum_counts() {
-        Layout resting = Layout.of(founded("abc"), Rings.USUAL, 20);
+        Layout resting = Layout.of(founded("abc"), Rings.DEFAULT_QUORUM, 20);
 
         assertThat(observed(resting, "a", 100).isDown("b")).isFalse();
         assertThat(observed(resting, "a", 105).isDown("b")).isTrue();

@@ -20,13 +20,13 @@ class KeyQueuesTest {
     private final List<String> begun = new ArrayList<>();
 
     private Future<Boolean> ask(String key, String name, long millis) {
-        return queues.inTurn(key, time.nanosIn(millis), decided -> Future.succeededFuture(begun.add(name)));
+        return queues.inTurn(key, time.deadlineAfter(millis), decided -> Future.succeededFuture(begun.add(name)));
     }
 
     @Test
     void requests_wait_for_those_of_their_own_key_only_and_however_these_end() {
-        queues.inTurn("key", time.nanosIn(1_000), decided -> first.future());
-        queues.inTurn("key", time.nanosIn(1_000), decided -> {
+        queues.inTurn("key", time.deadlineAfter(1_000), decided -> first.future());
+        queues.inTurn("key", time.deadlineAfter(1_000), decided -> {
             throw new IllegalStateException("a bug");
         });
         ask("key", "third", 1_000);
@@ -37,12 +37,12 @@ class KeyQueuesTest {
         time.runDue();
 
         assertThat(begun).containsExactly("other", "third", "fourth");
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 
     @Test
     void a_request_whose_time_is_nearly_over_is_refused_and_never_begins() {
-        queues.inTurn("key", time.nanosIn(1_000), decided -> first.future());
+        queues.inTurn("key", time.deadlineAfter(1_000), decided -> first.future());
         Future<Boolean> hurried = ask("key", "hurried", 100);
         ask("key", "patient", 1_000);
 
@@ -50,7 +50,7 @@ class KeyQueuesTest {
         first.complete();
         time.runDue();
 
-        assertThat(Futures.failure(hurried, KvorumException.class).code()).isEqualTo(FailureCode.OVERLOADED);
+        assertThat(Futures.awaitFailure(hurried, KvorumException.class).code()).isEqualTo(FailureCode.OVERLOADED);
         assertThat(begun).containsExactly("patient");
     }
 }

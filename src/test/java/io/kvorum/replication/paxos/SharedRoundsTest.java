@@ -43,16 +43,20 @@ class SharedRoundsTest {
     }
 
     private void condition(String name) {
-        queues.inTurn(KEY, time.nanosIn(1_000), work(name));
+        queues.inTurn(KEY, time.deadlineAfter(1_000), work(name));
     }
 
     private Future<String> put(String name, int w) {
         return queues.writePlainly(
-                KEY, time.nanosIn(1_000), w, work(name), later -> Future.succeededFuture("replaced by " + text(later)));
+                KEY,
+                time.deadlineAfter(1_000),
+                w,
+                work(name),
+                later -> Future.succeededFuture("replaced by " + text(later)));
     }
 
     private Future<String> read(String name) {
-        return queues.read(KEY, time.nanosIn(1_000), () -> round(name)).map(SharedRoundsTest::text);
+        return queues.read(KEY, time.deadlineAfter(1_000), () -> round(name)).map(SharedRoundsTest::text);
     }
 
     private static String text(ReadAnswer answer) {
@@ -79,7 +83,7 @@ class SharedRoundsTest {
 
         assertThat(rounds.keySet()).containsExactly("first", "two");
         assertThat(answers).extracting(Future::result).containsExactly("replaced by two", "two", "written", "two");
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 
     @Test
@@ -97,7 +101,7 @@ class SharedRoundsTest {
     private Future<String> readAfterSeeing(long roundMillis) {
         HybridTimestamp round = HybridTimestamp.ofMillis(roundMillis);
         Versioned seen = Versioned.empty().afterRound(round, new Sibling(new Dot("a", 1), round, Value.text("seen")));
-        return queues.read(KEY, time.nanosIn(1_000), Optional.ofNullable(seen), () -> round("own round"))
+        return queues.read(KEY, time.deadlineAfter(1_000), Optional.ofNullable(seen), () -> round("own round"))
                 .map(SharedRoundsTest::text);
     }
 

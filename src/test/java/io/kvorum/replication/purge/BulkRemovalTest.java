@@ -151,7 +151,7 @@ class BulkRemovalTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"memory", "disk"})
-    void confirmed_records_go_and_all_counters_follow(String engine) {
+    void removing_confirmed_records_updates_counters(String engine) {
         open(engine);
         storage.setQuotas(List.of(new Quota("key", Long.MAX_VALUE, false)));
         for (int second = 0; second < 3; second++) {
@@ -189,7 +189,7 @@ class BulkRemovalTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"memory", "disk"})
-    void record_that_changed_after_the_beginning_stays(String engine) {
+    void record_changed_after_the_removal_began_is_kept(String engine) {
         open(engine);
         Record changed = Versions.after(leftovers().get(50), "late@a", now(), "late");
         ask(new Receive(List.of(changed)));
@@ -201,7 +201,7 @@ class BulkRemovalTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"memory", "disk"})
-    void record_whose_change_waits_for_the_disk_stays(String engine) {
+    void record_with_a_pending_write_is_kept(String engine) {
         open(engine);
         Record changed = Versions.after(leftovers().get(50), "late@a", now(), "late");
         storage.handle(new Receive(List.of(changed)));
@@ -268,7 +268,7 @@ class BulkRemovalTest {
         await(waiting.otherwiseEmpty());
 
         assertThat(storage.keyCount()).isEqualTo(KEYS);
-        assertThat(ReplicaFailures.mayPass(waiting.cause())).isFalse();
+        assertThat(ReplicaFailures.isTransient(waiting.cause())).isFalse();
     }
 
     @Test
@@ -304,7 +304,7 @@ class BulkRemovalTest {
     }
 
     @Test
-    void many_records_go_in_key_order() {
+    void large_removal_proceeds_in_key_order() {
         open("disk");
         isConfirmed = position -> false;
 

@@ -64,7 +64,7 @@ class CleanupTest {
     private final Map<String, Integer> digestCalls = new TreeMap<>();
     private final Map<String, FailureCode> withoutDigests = new TreeMap<>();
     private Ring ring = Rings.of(1, MEMBERS, 8);
-    private Layout layout = new Layout(ring, Rings.USUAL);
+    private Layout layout = new Layout(ring, Rings.DEFAULT_QUORUM);
     private long generation = 1;
     private boolean isNode4Computing;
     private boolean isConfirmed = true;
@@ -119,7 +119,7 @@ class CleanupTest {
         }
 
         @Override
-        public Future<Boolean> remove(Replicas.Held held, BooleanSupplier allowed) {
+        public Future<Boolean> remove(Replicas.DigestedRecord held, BooleanSupplier allowed) {
             beforeRemoval.run();
             return Future.succeededFuture(
                     allowed.getAsBoolean() && own.remove(held.record().key(), held.record()));
@@ -183,7 +183,7 @@ class CleanupTest {
 
     private void use(Ring other) {
         ring = other;
-        layout = new Layout(other, Rings.USUAL);
+        layout = new Layout(other, Rings.DEFAULT_QUORUM);
     }
 
     private boolean isOwn(String key) {
@@ -344,7 +344,8 @@ class CleanupTest {
     @ValueSource(ints = {KEYS, MANY_KEYS})
     void removal_that_reaches_the_store_after_a_move_has_begun_removes_nothing(int keys) {
         fill(keys);
-        storage.beforeRemoval = () -> layout = new Layout(ring, Rings.USUAL, 1, new Layout(ring, Rings.USUAL));
+        storage.beforeRemoval =
+                () -> layout = new Layout(ring, Rings.DEFAULT_QUORUM, 1, new Layout(ring, Rings.DEFAULT_QUORUM));
         cleanup.start();
 
         time.advance(A_MINUTE);
@@ -425,7 +426,7 @@ class CleanupTest {
 
         assertThat(tasks.all).singleElement().satisfies(task -> {
             assertThat(task.kind).isEqualTo(TaskKind.CLEANUP);
-            assertThat(task.shares.stream().dropWhile(share -> share.isNaN()).toList())
+            assertThat(task.progress.stream().dropWhile(share -> share.isNaN()).toList())
                     .hasSizeGreaterThan(10)
                     .isSorted()
                     .endsWith(1.0);
@@ -447,7 +448,7 @@ class CleanupTest {
 
         time.advance(15_000);
 
-        assertThat(tasks.all.get(0).shares).last().satisfies(share -> assertThat(share)
+        assertThat(tasks.all.get(0).progress).last().satisfies(share -> assertThat(share)
                 .isBetween(0.45, 0.55));
     }
 
@@ -457,7 +458,7 @@ class CleanupTest {
         isNode4Computing = true;
         cleanup.start();
         time.advance(15_000);
-        List<Double> reports = tasks.all.get(0).shares;
+        List<Double> reports = tasks.all.get(0).progress;
         reports.clear();
 
         time.advance(1_000);
@@ -562,7 +563,7 @@ class CleanupTest {
         time.advance(10 * A_MINUTE);
 
         assertThat(own).hasSize(MANY_KEYS);
-        assertThat(tasks.all).singleElement().matches(task -> !task.hasEnded && task.shares.isEmpty());
+        assertThat(tasks.all).singleElement().matches(task -> !task.hasEnded && task.progress.isEmpty());
     }
 
     @Test

@@ -53,14 +53,14 @@ class ExpiredRecordPurgeTest {
                     new Scope(time.scheduler())),
             this::expired,
             this::purge,
-            () -> new Layout(ring, Rings.USUAL));
+            () -> new Layout(ring, Rings.DEFAULT_QUORUM));
 
     private RecordWalk expired(long untilMillis) {
         return (wanted, cursor) ->
                 nodes.walk(key -> own.get(key).versioned().neededUntilMillis() <= untilMillis, cursor);
     }
 
-    private Future<Boolean> purge(Replicas.Held held) {
+    private Future<Boolean> purge(Replicas.DigestedRecord held) {
         return Future.succeededFuture(own.remove(held.record().key(), held.record()));
     }
 
@@ -70,7 +70,7 @@ class ExpiredRecordPurgeTest {
 
     private void sessions(String... holders) {
         for (int i = 0; i < KEYS; i++) {
-            Record session = Versions.ending("session" + i, "node1@a", now(), "v", TTL);
+            Record session = Versions.expiring("session" + i, "node1@a", now(), "v", TTL);
             List.of(holders).forEach(node -> nodes.put(node, session));
         }
     }
@@ -134,7 +134,7 @@ class ExpiredRecordPurgeTest {
     @Test
     void record_stays_when_another_replica_knows_what_it_replaced_and_all_learn_of_it() {
         Record lasting = Versions.first("k", "node2@b", now() - 10, "lasts");
-        Record session = Versions.ending("k", "node1@a", now(), "v", TTL);
+        Record session = Versions.expiring("k", "node1@a", now(), "v", TTL);
         nodes.put("node1", session);
         nodes.put("node2", Versions.merged(lasting, session));
         nodes.failing.put("node3", FailureCode.UNAVAILABLE);

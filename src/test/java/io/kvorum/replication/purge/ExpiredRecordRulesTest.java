@@ -141,7 +141,7 @@ class ExpiredRecordRulesTest {
             int needed = spec.n() - spec.w() + 1;
             ReadTally tally = new ReadTally(KEY, replicas, needed, policy);
             for (int i : some(replica, needed + random.nextInt(spec.w()))) {
-                tally.answered("n" + i, held[i].isEmpty() ? null : Record.of(KEY, held[i]));
+                tally.responded("n" + i, held[i].isEmpty() ? null : Record.of(KEY, held[i]));
             }
             if (tally.merged().neededUntilMillis() < now + ahead[replica] - SKEW) {
                 held[replica] = Versioned.empty();

@@ -91,10 +91,10 @@ class TombstoneGuardTest {
         storage.handle(new Remove("given", digest("given"), () -> true));
         time.clock().advanceMillis(RETENTION.underWayMillis());
         storage.handle(new TakeSnapshot());
-        assertThat(disk.waiting()).as("none is due").isZero();
+        assertThat(disk.pendingTasks()).as("none is due").isZero();
 
         assertThat(purge("deleted")).isNull();
-        assertThat(disk.waiting()).isZero();
+        assertThat(disk.pendingTasks()).isZero();
         storage.handle(new TakeSnapshot());
         settle();
 

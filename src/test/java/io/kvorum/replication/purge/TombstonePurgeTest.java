@@ -65,7 +65,7 @@ class TombstonePurgeTest {
                 this::answer,
                 () -> Future.succeededFuture(unverified),
                 () -> new KeyHolders(Topology.NONE, ring, CleanupReports.NONE),
-                () -> new Layout(ring, Rings.USUAL));
+                () -> new Layout(ring, Rings.DEFAULT_QUORUM));
     }
 
     private final TombstonePurge purge = purge(new Retention(KEEP_MILLIS, 1_000, 100, 0));
@@ -228,7 +228,7 @@ class TombstonePurgeTest {
     void tombstones_that_are_kept_for_ever_are_never_looked_for() {
         purge(Retention.FOR_EVER).start();
 
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 
     @Test
@@ -238,6 +238,6 @@ class TombstonePurgeTest {
 
         scope.close();
 
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 }

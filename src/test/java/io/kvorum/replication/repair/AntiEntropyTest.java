@@ -127,7 +127,7 @@ class AntiEntropyTest {
         time.advance(AntiEntropy.CHECK_MILLIS + 100);
         assertThat(tasks.all).isEmpty();
         time.advance(2_000);
-        List<Double> reports = tasks.all.get(0).shares;
+        List<Double> reports = tasks.all.get(0).progress;
         reports.clear();
 
         time.advance(1_000);
@@ -142,8 +142,8 @@ class AntiEntropyTest {
         time.advance(A_MINUTE);
 
         assertThat(tasks.all).singleElement().satisfies(task -> {
-            assertThat(task.shares).isSorted().anyMatch(share -> share > 0.3 && share < 0.7);
-            assertThat(task.shares.get(task.shares.size() - 1)).isGreaterThan(0.95);
+            assertThat(task.progress).isSorted().anyMatch(share -> share > 0.3 && share < 0.7);
+            assertThat(task.progress.get(task.progress.size() - 1)).isGreaterThan(0.95);
             assertThat(task.hasEnded).isTrue();
         });
     }
@@ -427,7 +427,7 @@ class AntiEntropyTest {
         nodes.put("node1", Versions.first("deleted", "node1@a", 1_000, null));
         nodes.put(
                 "node1",
-                Versions.beside(
+                Versions.mergedAsSiblings(
                         Versions.first("both", "node1@a", 1_000, "old"),
                         Versions.first("both", "node1@b", now, "young")));
 
@@ -494,6 +494,6 @@ class AntiEntropyTest {
 
         scope.close();
 
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 }

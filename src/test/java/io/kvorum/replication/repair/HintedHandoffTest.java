@@ -66,12 +66,12 @@ class HintedHandoffTest {
 
         assertThat(hintedHandoff.waiting("node2")).isZero();
         assertThat(events.all()).containsExactly("redelivered node2");
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 
     @Test
     void hint_that_a_round_takes_over_does_not_count_as_dropped() {
-        replicas.refuseAtOnce("node2", FailureCode.KEY_RESERVED);
+        replicas.failImmediately("node2", FailureCode.KEY_RESERVED);
         hintedHandoff(10).add("node2", first);
 
         time.advance(FIRST_WAIT);
@@ -120,11 +120,11 @@ class HintedHandoffTest {
         hintedHandoff.add("node2", Versions.first("old", "node1@a", now - 50_000, "v"));
         hintedHandoff.add("node2", Versions.first("young", "node1@a", now - 49_000, "v"));
         hintedHandoff.add("node2", Versions.first("deleted", "node1@a", now - 50_000, null));
-        replicas.ackAtOnce("node2");
+        replicas.ackImmediately("node2");
 
         time.advance(LONGEST_WAIT);
 
-        assertThat(replicas.stores()).extracting(call -> call.item().key()).containsExactly("young", "deleted");
+        assertThat(replicas.stores()).extracting(call -> call.payload().key()).containsExactly("young", "deleted");
         assertThat(dropped).containsExactly("node2");
         assertThat(hintedHandoff.waiting("node2")).isZero();
     }
@@ -135,10 +135,10 @@ class HintedHandoffTest {
         HintedHandoff hintedHandoff = hintedHandoff(10, new Retention(100_000, 1_000, 100, 0));
         hintedHandoff.add(
                 "node2",
-                Versions.beside(
+                Versions.mergedAsSiblings(
                         Versions.first("key", "node1@a", now - 50_000, "old"),
                         Versions.first("key", "node3@c", now, "young")));
-        replicas.ackAtOnce("node2");
+        replicas.ackImmediately("node2");
 
         time.advance(LONGEST_WAIT);
 
@@ -152,9 +152,9 @@ class HintedHandoffTest {
         HintedHandoff hintedHandoff = hintedHandoff(3, new Retention(0, 0, 100, 0));
         replicas.markDown("node2");
         for (int i = 0; i < 3; i++) {
-            hintedHandoff.add("node2", Versions.ending("session" + i, "node1@a", now, "v", 1_000));
+            hintedHandoff.add("node2", Versions.expiring("session" + i, "node1@a", now, "v", 1_000));
         }
-        hintedHandoff.add("node2", Versions.ending("long", "node1@a", now, "v", 100_000));
+        hintedHandoff.add("node2", Versions.expiring("long", "node1@a", now, "v", 100_000));
         assertThat(dropped).containsExactly("node2");
 
         time.advance(1_100 + LONGEST_WAIT);
@@ -166,7 +166,7 @@ class HintedHandoffTest {
     @Test
     void waits_grow_to_a_limit_while_the_replica_fails() {
         hintedHandoff(10).add("node2", first);
-        replicas.refuseAtOnce("node2", FailureCode.OUTCOME_UNKNOWN);
+        replicas.failImmediately("node2", FailureCode.OUTCOME_UNKNOWN);
         List<Integer> callsByThen = new ArrayList<>();
         for (long wait : List.of(FIRST_WAIT, 100L, 200L, 400L, 400L, 400L)) {
             time.advance(wait - 1);
@@ -182,9 +182,9 @@ class HintedHandoffTest {
     void success_makes_the_waits_short_again() {
         HintedHandoff hintedHandoff = hintedHandoff(10);
         hintedHandoff.add("node2", first);
-        replicas.refuseAtOnce("node2", FailureCode.UNAVAILABLE);
+        replicas.failImmediately("node2", FailureCode.UNAVAILABLE);
         time.advance(10_000);
-        replicas.ackAtOnce("node2");
+        replicas.ackImmediately("node2");
         time.advance(LONGEST_WAIT);
         assertThat(hintedHandoff.waiting("node2")).isZero();
 
@@ -203,7 +203,7 @@ class HintedHandoffTest {
         assertThat(hintedHandoff.waiting("node2")).isEqualTo(1);
         time.advance(FIRST_WAIT);
 
-        assertThat(replicas.stores()).extracting(Call::item).containsExactly(Versions.merged(concurrent, second));
+        assertThat(replicas.stores()).extracting(Call::payload).containsExactly(Versions.merged(concurrent, second));
     }
 
     @Test
@@ -213,7 +213,7 @@ class HintedHandoffTest {
         hintedHandoff.add("node2", second);
         time.advance(FIRST_WAIT);
 
-        assertThat(replicas.stores().get(0).item().versioned()).isSameAs(second.versioned());
+        assertThat(replicas.stores().get(0).payload().versioned()).isSameAs(second.versioned());
     }
 
     @Test
@@ -221,7 +221,7 @@ class HintedHandoffTest {
         hintedHandoff(10).add("node2", first);
         time.advance(FIRST_WAIT);
 
-        assertThat(replicas.stores().get(0).item().line())
+        assertThat(replicas.stores().get(0).payload().line())
                 .isEqualTo(first.line())
                 .isNotSameAs(first.line());
     }
@@ -236,7 +236,7 @@ class HintedHandoffTest {
         assertThat(hintedHandoff.waiting("node2")).isEqualTo(1);
         time.advance(FIRST_WAIT);
 
-        assertThat(replicas.stores()).extracting(Call::item).containsExactly(first, second);
+        assertThat(replicas.stores()).extracting(Call::payload).containsExactly(first, second);
     }
 
     @Test
@@ -255,11 +255,11 @@ class HintedHandoffTest {
     void replica_whose_clock_is_behind_gets_the_record_when_it_is_right() {
         HintedHandoff hintedHandoff = hintedHandoff(10);
         hintedHandoff.add("node2", first);
-        replicas.refuseAtOnce("node2", FailureCode.CLOCK_SKEW);
+        replicas.failImmediately("node2", FailureCode.CLOCK_SKEW);
         time.advance(10_000);
         assertThat(hintedHandoff.waiting("node2")).isEqualTo(1);
 
-        replicas.ackAtOnce("node2");
+        replicas.ackImmediately("node2");
         time.advance(LONGEST_WAIT);
 
         assertThat(hintedHandoff.waiting("node2")).isZero();
@@ -276,7 +276,7 @@ class HintedHandoffTest {
         assertThat(hintedHandoff.waiting("node2")).isZero();
         assertThat(events.all()).containsExactly("dropped node2");
         assertThat(dropped).as("comparing would not help").isEmpty();
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 
     @Test
@@ -290,7 +290,7 @@ class HintedHandoffTest {
         assertThat(events.all()).containsExactly("dropped node2");
         assertThat(dropped).containsExactly("node2");
         time.advance(FIRST_WAIT);
-        assertThat(replicas.stores()).extracting(call -> call.item().key()).containsExactly("b", "c", "key");
+        assertThat(replicas.stores()).extracting(call -> call.payload().key()).containsExactly("b", "c", "key");
     }
 
     @Test
@@ -300,7 +300,7 @@ class HintedHandoffTest {
 
         assertThat(hintedHandoff.waiting("node2")).isZero();
         assertThat(events.all()).containsExactly("dropped node2");
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 
     @Test
@@ -399,11 +399,11 @@ class HintedHandoffTest {
         assertThat(replicas.storedAt()).isEmpty();
 
         replicas.markUp("node2");
-        replicas.ackAtOnce("node2");
+        replicas.ackImmediately("node2");
         time.advance(LONGEST_WAIT);
 
         assertThat(hintedHandoff.waiting("node2")).isZero();
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 
     @Test
@@ -411,8 +411,8 @@ class HintedHandoffTest {
         HintedHandoff hintedHandoff = hintedHandoff(10);
         hintedHandoff.add("node2", first);
         hintedHandoff.add("node3", first);
-        replicas.refuseAtOnce("node2", FailureCode.UNAVAILABLE);
-        replicas.ackAtOnce("node3");
+        replicas.failImmediately("node2", FailureCode.UNAVAILABLE);
+        replicas.ackImmediately("node3");
         time.advance(FIRST_WAIT);
 
         assertThat(hintedHandoff.waiting("node2")).isEqualTo(1);
@@ -431,7 +431,7 @@ class HintedHandoffTest {
         replicas.failStore("node2", FailureCode.OUTCOME_UNKNOWN);
         time.advance(100);
 
-        assertThat(replicas.stores()).extracting(call -> call.item().key()).contains("key");
+        assertThat(replicas.stores()).extracting(call -> call.payload().key()).contains("key");
     }
 
     @Test
@@ -440,7 +440,7 @@ class HintedHandoffTest {
         for (int i = 0; i < 500; i++) {
             hintedHandoff.add("node2", Versions.first("key-" + i, "node1@a", 1_000, "value"));
         }
-        replicas.ackAtOnce("node2");
+        replicas.ackImmediately("node2");
         time.advance(4 * FIRST_WAIT);
 
         assertThat(hintedHandoff.waiting("node2")).isZero();
@@ -458,7 +458,7 @@ class HintedHandoffTest {
 
         assertThat(replicas.stores()).hasSize(1);
         assertThat(events.all()).isEmpty();
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 
     @Test
@@ -469,7 +469,7 @@ class HintedHandoffTest {
         hintedHandoff.add("node2", first);
 
         assertThat(hintedHandoff.waiting("node2")).isZero();
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 
     @Test
@@ -481,7 +481,7 @@ class HintedHandoffTest {
 
         assertThat(hintedHandoff.waiting("node2")).isZero();
         assertThat(replicas.storedAt()).isEmpty();
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 
     @Test
@@ -492,6 +492,6 @@ class HintedHandoffTest {
         hintedHandoff.add("node2", second);
         time.advance(FIRST_WAIT);
 
-        assertThat(replicas.stores()).extracting(Call::item).containsExactly(second);
+        assertThat(replicas.stores()).extracting(Call::payload).containsExactly(second);
     }
 }

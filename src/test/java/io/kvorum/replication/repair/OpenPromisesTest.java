@@ -23,6 +23,6 @@ class OpenPromisesTest {
         time.advance(60_000);
 
         assertThat(rounds).containsExactly("a", "b", "a");
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 }

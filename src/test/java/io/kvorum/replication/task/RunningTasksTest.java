@@ -160,7 +160,7 @@ class RunningTasksTest {
     @Test
     void without_a_limit_no_step_waits_and_no_timer_is_set() {
         assertThat(task.advanced(0.5, 1L << 40).succeeded()).isTrue();
-        assertThat(time.scheduler().made()).isZero();
+        assertThat(time.scheduler().scheduledCount()).isZero();
     }
 
     @Test
@@ -215,7 +215,7 @@ class RunningTasksTest {
         tasks.limit(OptionalLong.empty());
 
         assertThat(steps.succeeded()).isTrue();
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 
     @Test

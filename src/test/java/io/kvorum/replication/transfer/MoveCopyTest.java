@@ -1,8 +1,8 @@
 package io.kvorum.replication.transfer;
 
-import static io.kvorum.testing.Topologies.applied;
 import static io.kvorum.testing.Topologies.founded;
 import static io.kvorum.testing.Topologies.moving;
+import static io.kvorum.testing.Topologies.withApplicants;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cluster.Backoff;
@@ -41,7 +41,7 @@ class MoveCopyTest {
 
     @BeforeEach
     void begin() {
-        Topology topology = moving(applied(founded("abc"), "d"), "abcd");
+        Topology topology = moving(withApplicants(founded("abc"), "d"), "abcd");
         RangeTransfer.Ports ports = new RangeTransfer.Ports(
                 null,
                 (source, request, cursor) -> Future.future(page -> calls.put(source.id(), page)),
@@ -62,7 +62,7 @@ class MoveCopyTest {
                 ports,
                 id -> topology.find(id).orElse(null),
                 () -> {});
-        copy.follow(topology, Layout.of(topology, Rings.USUAL, 20));
+        copy.follow(topology, Layout.of(topology, Rings.DEFAULT_QUORUM, 20));
     }
 
     private void sendPage(String source, List<Record> records) {

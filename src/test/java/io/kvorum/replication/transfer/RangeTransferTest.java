@@ -154,7 +154,7 @@ class RangeTransferTest {
         call("node1").promise().complete(TransferPage.of(new TransferOffer("a", State.RECEIVING, 5_000, true)));
         time.advance(1_100);
 
-        assertThat(tasks.all.get(0).shares).hasSizeGreaterThan(1);
+        assertThat(tasks.all.get(0).progress).hasSizeGreaterThan(1);
     }
 
     @Test
@@ -171,13 +171,13 @@ class RangeTransferTest {
         transfer.changed(five, ring(four), ring(five));
         assertThat(tasks.all).extracting(task -> task.hasEnded).containsExactly(true, false);
         assertThat(tasks.all.get(0).bytes).isEqualTo(RECORD.line().length);
-        assertThat(tasks.all.get(0).shares).as("without an offer").containsExactly(Double.NaN);
+        assertThat(tasks.all.get(0).progress).as("without an offer").containsExactly(Double.NaN);
         call("node1").promise().fail("stopped");
         call("node2").promise().fail("stopped");
         List.of("node1", "node2", "node5").forEach(this::end);
 
         assertThat(tasks.all).allMatch(task -> task.hasEnded && task.kind == TaskKind.TRANSFER);
-        assertThat(tasks.all.get(1).shares).hasSize(3).isSorted().allMatch(share -> share > 0 && share < 1);
+        assertThat(tasks.all.get(1).progress).hasSize(3).isSorted().allMatch(share -> share > 0 && share < 1);
     }
 
     private void endLacking(String source) {
@@ -364,7 +364,7 @@ class RangeTransferTest {
         time.advance(500);
         end("node3", RECORD);
         assertThat(merged).containsExactly(RECORD);
-        assertThat(time.timers()).isZero();
+        assertThat(time.pendingTimers()).isZero();
     }
 
     @Test
@@ -634,8 +634,8 @@ class RangeTransferTest {
         Topology five = four.join(NODE5);
         RangeTransfer transfer = transferOf(five);
         Topology left = five.leave("node5");
-        String kept = Keys.heldBy(ring(five), "node4", "node1", "node2");
-        String gained = Keys.heldBy(ring(five), "node5", "node1", "node2");
+        String kept = Keys.withReplicas(ring(five), "node4", "node1", "node2");
+        String gained = Keys.withReplicas(ring(five), "node5", "node1", "node2");
         transfer.changed(left, ring(five), ring(left));
         assertThat(events).containsExactly("started [node1, node2, node3, node5] needed 3");
         assertThat(call("node5").request().held().ids()).containsExactly("node1", "node2", "node3", "node4", "node5");
@@ -794,7 +794,7 @@ class RangeTransferTest {
 
     @Test
     void a_next_replica_without_its_settled_list_says_that_it_waits_and_receives_once_the_move_has_ended() {
-        Topology moving = Topologies.moving(four, four.ringMembers(), Rings.USUAL);
+        Topology moving = Topologies.moving(four, four.ringMembers(), Rings.DEFAULT_QUORUM);
         RangeTransfer transfer = transferOf(moving.leave(NODE4.id()));
 
         transfer.start(moving, ring(four));
@@ -802,7 +802,7 @@ class RangeTransferTest {
         assertThat(readGate.holdsNothing()).isTrue();
         assertThat(calls).isEmpty();
 
-        transfer.changed(Topologies.calledOff(moving), ring(four), ring(four));
+        transfer.changed(Topologies.withMoveCancelled(moving), ring(four), ring(four));
         assertThat(transfer.awaitsEndOfMove()).isFalse();
         assertThat(calls).hasSize(3);
     }
@@ -824,7 +824,7 @@ class RangeTransferTest {
 
     @Test
     void after_a_switch_a_node_trusts_its_keys_only_if_it_had_the_move_with_its_data() {
-        Topology moving = Topologies.moving(four, four.ringMembers(), Rings.USUAL);
+        Topology moving = Topologies.moving(four, four.ringMembers(), Rings.DEFAULT_QUORUM);
 
         transferOf(moving).start(Topologies.switched(moving), ring(four));
         assertThat(readGate.isClosed()).isFalse();

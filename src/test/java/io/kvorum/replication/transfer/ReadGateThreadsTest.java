@@ -26,7 +26,7 @@ class ReadGateThreadsTest {
     @Tag("long")
     void a_gate_that_was_closed_is_seen_closed_by_other_threads() throws InterruptedException {
         ReadGate readGate = new ReadGate("node1");
-        Threads.requireSeen(
+        Threads.assertVisible(
                 () -> {
                     while (!readGate.isClosed()) {}
                 },

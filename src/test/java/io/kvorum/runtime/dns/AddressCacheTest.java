@@ -55,7 +55,7 @@ class AddressCacheTest {
         assertThat(first.result()).containsExactly("10.0.0.1", "10.0.0.2");
         assertThat(second.result()).isEqualTo(first.result());
         assertThat(lookups).isEmpty();
-        assertThat(scheduler.waiting()).isZero();
+        assertThat(scheduler.pendingTasks()).isZero();
     }
 
     @Test

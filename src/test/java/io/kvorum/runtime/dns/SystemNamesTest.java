@@ -1,7 +1,7 @@
 package io.kvorum.runtime.dns;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.Future;
@@ -26,6 +26,6 @@ class SystemNamesTest {
 
     @Test
     void what_is_no_name_leads_nowhere() {
-        assertThat(failure(lookUp("[1"), UnknownHostException.class)).hasMessageContaining("[1");
+        assertThat(awaitFailure(lookUp("[1"), UnknownHostException.class)).hasMessageContaining("[1");
     }
 }

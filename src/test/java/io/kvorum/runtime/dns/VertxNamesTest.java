@@ -1,7 +1,7 @@
 package io.kvorum.runtime.dns;
 
 import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.port.Names;
@@ -67,6 +67,6 @@ class VertxNamesTest {
 
     @Test
     void a_name_that_nobody_knows_fails_as_the_system_said() {
-        assertThat(failure(lookUp("app4"), UnknownHostException.class)).hasMessage("app4");
+        assertThat(awaitFailure(lookUp("app4"), UnknownHostException.class)).hasMessage("app4");
     }
 }

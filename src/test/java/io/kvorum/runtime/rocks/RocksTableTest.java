@@ -382,7 +382,8 @@ class RocksTableTest extends TableContract {
         Vertx vertx = Vertx.vertx();
         try {
             Future<String> deployed = vertx.deployVerticle(context -> Future.succeededFuture(table.get(new byte[1])));
-            assertThat(Futures.failure(deployed, IllegalStateException.class)).hasMessageContaining("event loop");
+            assertThat(Futures.awaitFailure(deployed, IllegalStateException.class))
+                    .hasMessageContaining("event loop");
         } finally {
             Futures.await(vertx.close());
         }

@@ -35,7 +35,7 @@ final class KnownEpochs {
     }
 
     /** Checks a successful response, unless the request may have been forwarded to another coordinator. */
-    void requireLearnt(SimNode coordinator, QuorumResult quorumResult) {
+    void requireCoordinatorCaughtUp(SimNode coordinator, QuorumResult quorumResult) {
         if (!epochs.containsKey(coordinator.process()) || cluster.coverage().times("forwarded") > forwards) {
             return;
         }
@@ -43,7 +43,7 @@ final class KnownEpochs {
         for (String replica : quorumResult.nodes()) {
             long theirs = epochs.getOrDefault(cluster.node(replica).process(), own);
             if (theirs > own) {
-                cluster.broken(new Violation(
+                cluster.reportViolation(new Violation(
                         Promise.COORDINATORS_LEARN,
                         coordinator.id() + " at epoch " + own + " counted " + replica + " at epoch " + theirs));
             }

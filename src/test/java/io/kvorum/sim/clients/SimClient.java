@@ -43,7 +43,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * A simulated client. {@link #work} runs a closed-loop workload of random reads, writes and deletes, and records them in the cluster's
+ * A simulated client. {@link #runOperations} runs a closed-loop workload of random reads, writes and deletes, and records them in the cluster's
  * {@link History}. Other workloads use it to send individual requests.
  *
  * <p>It checks that every request completes by its deadline, and that none fails in a fault-free run. Requests go straight to a node, so
@@ -51,13 +51,13 @@ import java.util.function.Consumer;
  */
 public final class SimClient {
     /** How long after the deadline the client stops waiting for a response. */
-    private static final long LATE_MILLIS = 3_000;
+    private static final long GIVE_UP_GRACE_MILLIS = 3_000;
     /** How late a response may be. This is less than the bus's grace period, so the coordinator itself must enforce the deadline. */
-    private static final long SOON_MILLIS = 100;
+    private static final long DEADLINE_GRACE_MILLIS = 100;
 
-    private static final int LONGEST_TTL_MILLIS = 40_000;
+    private static final int MAX_TTL_MILLIS = 40_000;
     /** Failures that reflect the state of a key rather than a fault, and are allowed in fault-free runs. */
-    private static final Set<FailureCode> ANSWERS = Set.of(
+    private static final Set<FailureCode> BENIGN_FAILURES = Set.of(
             FailureCode.PRECONDITION_FAILED,
             FailureCode.NOT_FOUND,
             FailureCode.TOO_MANY_SIBLINGS,
@@ -76,10 +76,12 @@ public final class SimClient {
     private final Random random;
     /** The latest causal context that this client has seen for each key. */
     private final Map<String, String> contexts = new HashMap<>();
+
     private final SimRetries retries;
-    private boolean repeatsWrites;
+    private boolean retriesEnabled;
     /** Numbers the written values, to make each one unique. */
     private int calls;
+
     private Versioned lastWritten;
 
     public SimClient(SimCluster cluster, String name, Random random) {
@@ -90,53 +92,54 @@ public final class SimClient {
     }
 
     /** Gives half of the subsequent writes an id and retries them, if the cluster's tuning and conflict policy allow it. */
-    public SimClient repeatingWrites() {
-        repeatsWrites = true;
+    public SimClient enableRetries() {
+        retriesEnabled = true;
         return this;
     }
 
     /** Sends a write like {@link #call}, but may retry it at other nodes. The callback also receives the node that responded. */
-    public void send(SimNode node, WriteRequest request, BiConsumer<SimNode, Future<WriteAnswer>> answered) {
-        if (repeatsWrites && mayBeRepeated() && random.nextBoolean()) {
-            retries.write(node, request, answered);
+    public void send(SimNode node, WriteRequest request, BiConsumer<SimNode, Future<WriteAnswer>> onResponse) {
+        if (retriesEnabled && canRetry() && random.nextBoolean()) {
+            retries.write(node, request, onResponse);
         } else {
-            call(node, new CoordinatorMessages.Write(request), answer -> answered.accept(node, answer));
+            call(node, new CoordinatorMessages.Write(request), response -> onResponse.accept(node, response));
         }
     }
 
-    private boolean mayBeRepeated() {
-        return cluster.tuning().repeatsWrites() && cluster.settings().policy() == ConflictPolicy.LWW;
+    private boolean canRetry() {
+        return cluster.tuning().retriesWrites() && cluster.settings().policy() == ConflictPolicy.LWW;
     }
 
     /** Whether the client saw an operation succeed. A failed write may still have been applied. */
     public enum Result {
-        DONE,
+        SUCCEEDED,
         FAILED
     }
 
     /** Runs the given number of random operations in sequence, with a random think time before each. */
-    public void work(int remaining, Runnable finished) {
+    public void runOperations(int remaining, Runnable onFinished) {
         if (remaining == 0) {
-            finished.run();
+            onFinished.run();
             return;
         }
-        long think = random.nextInt(1 + cluster.settings().thinkMillis()) * 1_000_000L + random.nextInt(1_000_000);
-        cluster.time().after(think, () -> anyCall(result -> work(remaining - 1, finished)));
+        long thinkNanos = random.nextInt(1 + cluster.settings().thinkMillis()) * 1_000_000L + random.nextInt(1_000_000);
+        cluster.time()
+                .schedule(thinkNanos, () -> runRandomOperation(result -> runOperations(remaining - 1, onFinished)));
     }
 
     /** Reads (45%), writes (45%) or deletes (10%) a random key at a random node. */
-    public void anyCall(Consumer<Result> ended) {
-        repeatingWrites();
-        SimNode node = cluster.anyCalled(random);
-        String key = anyKey();
+    public void runRandomOperation(Consumer<Result> onResult) {
+        enableRetries();
+        SimNode node = cluster.randomTarget(random);
+        String key = randomKey();
         int draw = random.nextInt(100);
         if (draw < 45) {
-            read(node, key, level(), ended);
+            read(node, key, randomLevel(), onResult);
         } else if (draw < 90) {
             String text = name + "-" + calls++ + cluster.tuning().padding();
-            write(node, key, text, ttl(), useContext() ? contexts.get(key) : null, level(), ended);
+            write(node, key, text, randomTtlMillis(), useContext() ? contexts.get(key) : null, randomLevel(), onResult);
         } else {
-            write(node, key, null, 0, useContext() ? contexts.get(key) : null, level(), ended);
+            write(node, key, null, 0, useContext() ? contexts.get(key) : null, randomLevel(), onResult);
         }
     }
 
@@ -144,24 +147,24 @@ public final class SimClient {
         return random.nextInt(3) > 0;
     }
 
-    private String anyKey() {
+    private String randomKey() {
         return random.nextInt(3) > 0
                 ? "hot" + random.nextInt(SimSettings.HOT_KEYS)
                 : "cold" + random.nextInt(cluster.settings().coldKeys());
     }
 
     /** Picks a random quorum level, or null for the configured one. */
-    private QuorumLevel level() {
+    private QuorumLevel randomLevel() {
         // A move can change N, and only ONE and ALL mean the same under every N.
         int draw = random.nextInt(12);
         return switch (cluster.moves() != null
-                        && (draw > 1 || (draw == 1 && cluster.moves().avoidsAll()))
+                        && (draw > 1 || (draw == 1 && cluster.moves().avoidsQuorumAll()))
                 ? -1
                 : draw) {
             case 0 -> QuorumLevel.ONE;
             case 1 -> QuorumLevel.ALL;
             case 2 -> QuorumLevel.QUORUM;
-            case 3 -> QuorumLevel.of(1 + random.nextInt(cluster.judgedQuorum().n()));
+            case 3 -> QuorumLevel.of(1 + random.nextInt(cluster.checkedQuorum().n()));
             default -> null;
         };
     }
@@ -169,35 +172,35 @@ public final class SimClient {
     private int resolved(QuorumLevel levelOrNull, int configured) {
         return levelOrNull == null
                 ? configured
-                : levelOrNull.resolve(cluster.judgedQuorum().n());
+                : levelOrNull.resolve(cluster.checkedQuorum().n());
     }
 
     /** Reads a key, and records the result in the history. A null level selects the configured R. */
-    public void read(SimNode node, String key, QuorumLevel level, Consumer<Result> ended) {
+    public void read(SimNode node, String key, QuorumLevel level, Consumer<Result> onResult) {
         History.Read read = cluster.history()
-                .read(key, resolved(level, cluster.judgedQuorum().r()));
+                .read(key, resolved(level, cluster.checkedQuorum().r()));
         ReadRequest request = Requests.read(key, level, deadline());
         cluster.log(() -> name + " reads " + key + " at " + node.id() + " r=" + level);
-        boolean strict = cluster.knowsNewestMembers(node) && !cluster.mayMissLoss();
+        boolean strict = cluster.hasLatestTopology(node) && !cluster.mayHaveUndetectedLoss();
         KnownEpochs epochs = new KnownEpochs(cluster);
-        call(node, new CoordinatorMessages.Read(request), answer -> {
-            if (answer != null && answer.succeeded()) {
-                Versioned versioned = answer.result().versioned();
+        call(node, new CoordinatorMessages.Read(request), response -> {
+            if (response != null && response.succeeded()) {
+                Versioned versioned = response.result().versioned();
                 contexts.put(key, ContextToken.of(versioned).encode(key));
-                cluster.log(() -> name + " read " + answer.result());
-                epochs.requireLearnt(node, answer.result().quorumResult());
-                read.answered(Seen.of(versioned), strict && !cluster.mayMissLoss());
-            } else if (answer != null) {
-                foreseen(answer.cause());
+                cluster.log(() -> name + " read " + response.result());
+                epochs.requireCoordinatorCaughtUp(node, response.result().quorumResult());
+                read.answered(Seen.of(versioned), strict && !cluster.mayHaveUndetectedLoss());
+            } else if (response != null) {
+                recordFailure(response.cause());
             }
-            ended.accept(answer != null && answer.succeeded() ? Result.DONE : Result.FAILED);
+            onResult.accept(response != null && response.succeeded() ? Result.SUCCEEDED : Result.FAILED);
         });
     }
 
     /** Picks the next TTL, or 0 for none. Runs without TTLs draw no random number here. */
-    private long ttl() {
-        int ending = cluster.settings().endingPercent();
-        return ending > 0 && random.nextInt(100) < ending ? 1 + random.nextInt(LONGEST_TTL_MILLIS) : 0;
+    private long randomTtlMillis() {
+        int ttlPercent = cluster.settings().endingPercent();
+        return ttlPercent > 0 && random.nextInt(100) < ttlPercent ? 1 + random.nextInt(MAX_TTL_MILLIS) : 0;
     }
 
     /**
@@ -215,7 +218,7 @@ public final class SimClient {
             long ttl,
             String context,
             QuorumLevel level,
-            Consumer<Result> ended) {
+            Consumer<Result> onResult) {
         ContextToken token = RequestRules.context(key, context);
         History.Write write = cluster.history()
                 .write(
@@ -223,51 +226,56 @@ public final class SimClient {
                         text,
                         ttl,
                         token == null ? VectorClock.empty() : token.clock(),
-                        resolved(level, cluster.judgedQuorum().w()));
+                        resolved(level, cluster.checkedQuorum().w()));
         cluster.log(() -> name + " writes " + key + " = " + text + " at " + node.id() + " w=" + level + " for " + ttl
                 + " ms after " + token);
         Value value = text == null ? null : Value.text(text);
-        WriteRequest lasting = Requests.write(key, value, token, level, deadline(), false);
+        WriteRequest withoutTtl = Requests.write(key, value, token, level, deadline(), false);
         WriteRequest request = ttl == 0
-                ? lasting
-                : Requests.write(key, value, lasting.options().with(RequestFields.TTL, Expiry.after(ttl)), lasting.deadlineNanos(), false);
+                ? withoutTtl
+                : Requests.write(
+                        key,
+                        value,
+                        withoutTtl.options().with(RequestFields.TTL, Expiry.after(ttl)),
+                        withoutTtl.deadlineNanos(),
+                        false);
         KnownEpochs epochs = new KnownEpochs(cluster);
-        if (mayBeRepeated()) {
+        if (canRetry()) {
             write.mayBeRepeated();
         }
-        send(node, request, (last, answer) -> {
-            if (answer == null) {
+        send(node, request, (last, response) -> {
+            if (response == null) {
                 cluster.coverage().count("client without an answer");
-            } else if (answer.succeeded()
-                    && answer.result().versioned().last().dot().equals(Dot.NONE)) {
+            } else if (response.succeeded()
+                    && response.result().versioned().last().dot().equals(Dot.NONE)) {
                 cluster.coverage().count("repeat replaced at once");
-            } else if (answer.succeeded()) {
-                WriteAnswer done = answer.result();
+            } else if (response.succeeded()) {
+                WriteAnswer done = response.result();
                 cluster.log(() -> name + " wrote " + done);
-                epochs.requireLearnt(last, done.quorumResult());
+                epochs.requireCoordinatorCaughtUp(last, done.quorumResult());
                 lastWritten = done.versioned();
                 contexts.put(key, ContextToken.of(done.versioned()).encode(key));
                 write.acknowledged(
                         done.versioned().context(),
                         done.timestamp(),
                         done.quorumResult().nodes(),
-                        cluster.knowsNewestMembers(last));
-            } else if (foreseen(answer.cause()) == Outcome.NOT_APPLIED) {
+                        cluster.hasLatestTopology(last));
+            } else if (recordFailure(response.cause()) == Outcome.NOT_APPLIED) {
                 write.notApplied();
             }
-            ended.accept(answer != null && answer.succeeded() ? Result.DONE : Result.FAILED);
+            onResult.accept(response != null && response.succeeded() ? Result.SUCCEEDED : Result.FAILED);
         });
     }
 
     /** Overwrites the version that this client last saw, with w=all unless the run has members down and must avoid it. */
-    public void writeOver(SimNode node, String key, String text, Consumer<Result> ended) {
-        boolean avoidsAll = cluster.moves() != null && cluster.moves().avoidsAll();
-        write(node, key, text, 0, contexts.get(key), avoidsAll ? null : QuorumLevel.ALL, ended);
+    public void replaceOnAllReplicas(SimNode node, String key, String text, Consumer<Result> onResult) {
+        boolean avoidsAll = cluster.moves() != null && cluster.moves().avoidsQuorumAll();
+        write(node, key, text, 0, contexts.get(key), avoidsAll ? null : QuorumLevel.ALL, onResult);
     }
 
     /** Overwrites the version that this client last saw, with the configured W. A null text deletes the key. */
-    public void replace(SimNode node, String key, String text, Consumer<Result> ended) {
-        write(node, key, text, 0, contexts.get(key), null, ended);
+    public void replace(SimNode node, String key, String text, Consumer<Result> onResult) {
+        write(node, key, text, 0, contexts.get(key), null, onResult);
     }
 
     /** Returns the state in the response to this client's last successful write. */
@@ -276,21 +284,21 @@ public final class SimClient {
     }
 
     /** Requests one page of keys with their values. The callback receives null if the request fails. */
-    public void list(SimNode node, String after, int limit, Consumer<ListAnswer> ended) {
-        list(node, null, after, limit, ended);
+    public void list(SimNode node, String after, int limit, Consumer<ListAnswer> onPage) {
+        list(node, null, after, limit, onPage);
     }
 
     /** Requests one page, grouped by the delimiter unless that is null. */
-    void list(SimNode node, String delimiter, String after, int limit, Consumer<ListAnswer> ended) {
+    void list(SimNode node, String delimiter, String after, int limit, Consumer<ListAnswer> onPage) {
         RequestOptions options =
                 RequestOptions.NONE.with(RequestFields.VALUES, true).with(RequestFields.DELIMITER, delimiter);
         ListRequest request = new ListRequest(options, after, limit, deadline());
         cluster.log(() -> name + " lists " + limit + " keys after " + after + " at " + node.id());
-        call(node, new CoordinatorMessages.ListKeys(request), answer -> {
-            if (answer != null && answer.failed()) {
-                foreseen(answer.cause());
+        call(node, new CoordinatorMessages.ListKeys(request), response -> {
+            if (response != null && response.failed()) {
+                recordFailure(response.cause());
             }
-            ended.accept(answer != null && answer.succeeded() ? answer.result() : null);
+            onPage.accept(response != null && response.succeeded() ? response.result() : null);
         });
     }
 
@@ -299,13 +307,13 @@ public final class SimClient {
     }
 
     /** Counts a failure for coverage, and returns what it implies for a write. An internal or unclassified error is a violation. */
-    public Outcome foreseen(Throwable failure) {
+    public Outcome recordFailure(Throwable failure) {
         if (failure instanceof KvorumException known && known.code() != FailureCode.INTERNAL) {
             cluster.coverage().count("client heard " + known.code().code());
             cluster.log(() -> name + " heard " + known.getMessage());
             return known.code().outcome();
         }
-        cluster.broken(new Violation(Promise.NO_SURPRISE, name + " heard " + failure, failure));
+        cluster.reportViolation(new Violation(Promise.NO_SURPRISE, name + " heard " + failure, failure));
         return Outcome.UNKNOWN;
     }
 
@@ -313,52 +321,52 @@ public final class SimClient {
      * Sends one request. The callback runs exactly once: with the completed response, or with null if the connection was reset or the
      * client gave up waiting.
      */
-    public <A> void call(SimNode node, BusMessage<A> question, Consumer<Future<A>> answered) {
-        long began = cluster.time().nowNanos();
+    public <A> void call(SimNode node, BusMessage<A> message, Consumer<Future<A>> onResponse) {
+        long startNanos = cluster.time().nowNanos();
         SimProcess incarnation = node.process();
-        boolean[] ended = new boolean[1];
-        Consumer<Future<A>> once = answer -> {
-            if (!ended[0]) {
-                ended[0] = true;
-                answered.accept(answer);
+        boolean[] completed = new boolean[1];
+        Consumer<Future<A>> completeOnce = response -> {
+            if (!completed[0]) {
+                completed[0] = true;
+                onResponse.accept(response);
             }
         };
         if (incarnation == null) {
             Future<A> refused =
                     Future.failedFuture(new KvorumException(FailureCode.UNAVAILABLE, node.id() + " is not there"));
-            cluster.time().after(500_000, () -> once.accept(refused));
+            cluster.time().schedule(500_000, () -> completeOnce.accept(refused));
             return;
         }
-        cluster.time().after((SimSettings.TIMEOUT_MILLIS + LATE_MILLIS) * 1_000_000, () -> {
-            if (!ended[0] && node.process() == incarnation && !node.wasPausedSince(began)) {
-                cluster.broken(new Violation(
-                        Promise.REQUESTS_END, node.id() + " left " + question + " of " + name + " without an answer"));
+        cluster.time().schedule((SimSettings.TIMEOUT_MILLIS + GIVE_UP_GRACE_MILLIS) * 1_000_000, () -> {
+            if (!completed[0] && node.process() == incarnation && !node.wasPausedSince(startNanos)) {
+                cluster.reportViolation(new Violation(
+                        Promise.REQUESTS_END, node.id() + " left " + message + " of " + name + " without an answer"));
             }
-            once.accept(null);
+            completeOnce.accept(null);
         });
         node.receive(
-                question,
+                message,
                 SimSettings.TIMEOUT_MILLIS,
-                answer -> {
-                    requireSoon(node, question, began);
-                    if (isRefusedToForwarder(question, answer.cause())) {
+                response -> {
+                    requireWithinDeadline(node, message, startNanos);
+                    if (isRefusedToForwarder(message, response.cause())) {
                         cluster.coverage().count("forwarded write refused");
-                        call(node, unforwarded(question), once);
+                        call(node, unforwarded(message), completeOnce);
                         return;
                     }
-                    requireNoFailureWithoutFault(node, question, began, answer.cause());
-                    cluster.time().after(100_000, () -> once.accept(answer));
+                    requireNoFailureWithoutFault(node, message, startNanos, response.cause());
+                    cluster.time().schedule(100_000, () -> completeOnce.accept(response));
                 },
-                () -> cluster.time().after(100_000, () -> once.accept(null)));
+                () -> cluster.time().schedule(100_000, () -> completeOnce.accept(null)));
     }
 
     /**
      * Whether a fault-free run must resend this write as an ordinary one. Some writes pose as forwarded, to make Paxos rounds compete. A
      * node that is still receiving the key refuses those, but no application would see that: a real forwarder tries the next replica.
      */
-    private boolean isRefusedToForwarder(BusMessage<?> question, Throwable failure) {
-        return cluster.isCalm()
-                && question instanceof CoordinatorMessages.Write write
+    private boolean isRefusedToForwarder(BusMessage<?> message, Throwable failure) {
+        return cluster.isFaultFree()
+                && message instanceof CoordinatorMessages.Write write
                 && write.request().forwarded()
                 && ReplicaFailures.is(failure, FailureCode.NOT_READY);
     }
@@ -371,9 +379,9 @@ public final class SimClient {
     }
 
     /** Writes that queued at a key's home before a switch stay there, and their rounds compete with those of the new home. */
-    private static boolean isQueuedAtFormerReplica(SimNode node, BusMessage<?> question, KvorumException failure) {
+    private static boolean isQueuedAtFormerReplica(SimNode node, BusMessage<?> message, KvorumException failure) {
         return failure.code() == FailureCode.OVERLOADED
-                && question instanceof CoordinatorMessages.Write write
+                && message instanceof CoordinatorMessages.Write write
                 && write.request().needsPaxos()
                 && !node.process().replicasOf(write.request().key()).contains(node.id());
     }
@@ -382,9 +390,9 @@ public final class SimClient {
      * Whether a stalled store explains the failure. Stores stall even in fault-free runs, and a stall while saving the topology makes the
      * node unresponsive.
      */
-    private boolean blamesStalledNode(KvorumException failure, long began) {
+    private boolean blamesStalledNode(KvorumException failure, long startNanos) {
         return cluster.nodes().stream()
-                .anyMatch(node -> node.hasStoreStalledLongSince(began)
+                .anyMatch(node -> node.hasStoreStalledLongSince(startNanos)
                         && failure.getMessage().startsWith("Node " + node.id() + " stopped responding"));
     }
 
@@ -392,48 +400,48 @@ public final class SimClient {
      * Counts an unknown outcome that contention explains, and returns whether it is tolerated. A write without an id can lose track of its
      * Paxos round, and a retry can find its receipt gone. Both fail at once and name no node, unlike a timeout or a missed quorum.
      */
-    private boolean excuseContention(BusMessage<?> question, KvorumException failure, long began) {
-        if (failure.code() != FailureCode.OUTCOME_UNKNOWN || !(question instanceof CoordinatorMessages.Write write)) {
+    private boolean excuseContention(BusMessage<?> message, KvorumException failure, long startNanos) {
+        if (failure.code() != FailureCode.OUTCOME_UNKNOWN || !(message instanceof CoordinatorMessages.Write write)) {
             return false;
         }
         WriteRequest request = write.request();
-        boolean lostReceipt = !Attempt.isRepeatable(failure);
-        boolean lostRound = !request.options().says(RequestFields.ID)
+        boolean lostReceipt = !Attempt.isRetryable(failure);
+        boolean lostRound = !request.options().contains(RequestFields.ID)
                 && failure.facts().isEmpty()
-                && request.deadlineNanos() - cluster.time().nowNanos() > SOON_MILLIS * 1_000_000
+                && request.deadlineNanos() - cluster.time().nowNanos() > DEADLINE_GRACE_MILLIS * 1_000_000
                 && cluster.nodes().stream()
                         .noneMatch(node -> failure.getMessage().contains(node.id()));
         // The competing write may have overlapped with an earlier attempt, rather than with this retry.
-        long since = lostReceipt ? began - SimSettings.TIMEOUT_MILLIS * 1_000_000 : began;
+        long since = lostReceipt ? startNanos - SimSettings.TIMEOUT_MILLIS * 1_000_000 : startNanos;
         if (!(lostReceipt || lostRound) || !cluster.overlaps().haveRoundsCompeted(request.key(), since)) {
             return false;
         }
-        if (!request.options().says(RequestFields.ID)
+        if (!request.options().contains(RequestFields.ID)
                 || contended.add(request.attempt().id())) {
             cluster.coverage().count(CONTENDED);
         }
         return cluster.coverage().times(CONTENDED) <= MAX_CONTENDED;
     }
 
-    private void requireNoFailureWithoutFault(SimNode node, BusMessage<?> question, long began, Throwable failure) {
-        if (cluster.isCalm()
+    private void requireNoFailureWithoutFault(SimNode node, BusMessage<?> message, long startNanos, Throwable failure) {
+        if (cluster.isFaultFree()
                 && failure instanceof KvorumException known
-                && !ANSWERS.contains(known.code())
-                && !excuseContention(question, known, began)
-                && !isQueuedAtFormerReplica(node, question, known)
-                && !blamesStalledNode(known, began)) {
-            cluster.broken(new Violation(
+                && !BENIGN_FAILURES.contains(known.code())
+                && !excuseContention(message, known, startNanos)
+                && !isQueuedAtFormerReplica(node, message, known)
+                && !blamesStalledNode(known, startNanos)) {
+            cluster.reportViolation(new Violation(
                     Promise.NO_FAILURE_WITHOUT_FAULT,
-                    node.id() + " answered " + question + " of " + name + " with " + known.code() + ": "
+                    node.id() + " answered " + message + " of " + name + " with " + known.code() + ": "
                             + known.getMessage()));
         }
     }
 
-    private void requireSoon(SimNode node, BusMessage<?> question, long began) {
-        long tookMillis = (cluster.time().nowNanos() - began) / 1_000_000;
-        if (tookMillis > SimSettings.TIMEOUT_MILLIS + SOON_MILLIS && !node.wasPausedSince(began)) {
-            cluster.broken(new Violation(
-                    Promise.REQUESTS_END, node.id() + " took " + tookMillis + " ms for " + question + " of " + name));
+    private void requireWithinDeadline(SimNode node, BusMessage<?> message, long startNanos) {
+        long tookMillis = (cluster.time().nowNanos() - startNanos) / 1_000_000;
+        if (tookMillis > SimSettings.TIMEOUT_MILLIS + DEADLINE_GRACE_MILLIS && !node.wasPausedSince(startNanos)) {
+            cluster.reportViolation(new Violation(
+                    Promise.REQUESTS_END, node.id() + " took " + tookMillis + " ms for " + message + " of " + name));
         }
     }
 }

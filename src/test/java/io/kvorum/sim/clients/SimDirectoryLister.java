@@ -30,7 +30,7 @@ public final class SimDirectoryLister {
     /** A write goes to one of this many subdirectories: a new one, or the most recent ones. */
     private static final int RECENT = 3;
 
-    private static final int LONGEST_PAUSE_NANOS = 150_000_000;
+    private static final int MAX_THINK_NANOS = 150_000_000;
 
     private final SimCluster cluster;
     private final Random random;
@@ -43,8 +43,9 @@ public final class SimDirectoryLister {
     private final Set<String> deleted = new HashSet<>();
 
     /** The entry after which the next page starts, or null for the first page. */
-    private String after;
-    private boolean over;
+    private String cursor;
+
+    private boolean stopped;
 
     public SimDirectoryLister(SimCluster cluster, Random random) {
         this.cluster = cluster;
@@ -52,13 +53,13 @@ public final class SimDirectoryLister {
         this.client = new SimClient(cluster, "directory lister", random);
     }
 
-    /** Schedules a random operation, which schedules the next one, until {@link #end} is called. */
-    public void begin() {
-        cluster.time().after(random.nextInt(LONGEST_PAUSE_NANOS), () -> {
-            if (over) {
+    /** Schedules a random operation, which schedules the next one, until {@link #stop} is called. */
+    public void scheduleNextOperation() {
+        cluster.time().schedule(random.nextInt(MAX_THINK_NANOS), () -> {
+            if (stopped) {
                 return;
             }
-            SimNode node = anyNode();
+            SimNode node = randomNode();
             if (random.nextBoolean()) {
                 change(node, "tree" + Math.max(0, subdirectories.size() - random.nextInt(RECENT)) + DELIMITER);
             } else {
@@ -67,11 +68,11 @@ public final class SimDirectoryLister {
         });
     }
 
-    public void end() {
-        over = true;
+    public void stop() {
+        stopped = true;
     }
 
-    private SimNode anyNode() {
+    private SimNode randomNode() {
         return cluster.nodes().get(random.nextInt(cluster.nodes().size()));
     }
 
@@ -81,16 +82,16 @@ public final class SimDirectoryLister {
             String key = prefix + (keys.isEmpty() ? FIRST : "second");
             keys.add(key);
             client.replace(node, key, "below-" + key, result -> {
-                if (result == SimClient.Result.DONE) {
+                if (result == SimClient.Result.SUCCEEDED) {
                     written.put(key, client.lastWritten());
                 }
-                begin();
+                scheduleNextOperation();
             });
         } else if (written.containsKey(prefix + FIRST) && deleted.add(prefix + FIRST)) {
             client.replace(node, prefix + FIRST, null, result -> {
                 // List this prefix immediately, while a replica may still hold the value.
-                after = prefix.substring(0, prefix.length() - DELIMITER.length());
-                list(anyNode());
+                cursor = prefix.substring(0, prefix.length() - DELIMITER.length());
+                list(randomNode());
             });
         } else {
             list(node);
@@ -101,23 +102,23 @@ public final class SimDirectoryLister {
         Map<String, History.Read> reads = new HashMap<>();
         int r = cluster.settings().spec().r();
         written.keySet().forEach(key -> reads.put(key, cluster.history().read(key, r)));
-        boolean strict = cluster.knowsNewestMembers(node) && !cluster.mayMissLoss();
-        client.list(node, DELIMITER, after, 1 + random.nextInt(random.nextInt(4) == 0 ? 3 : 100), page -> {
+        boolean strict = cluster.hasLatestTopology(node) && !cluster.mayHaveUndetectedLoss();
+        client.list(node, DELIMITER, cursor, 1 + random.nextInt(random.nextInt(4) == 0 ? 3 : 100), page -> {
             if (page != null) {
                 cluster.log(() -> "directory lister got " + page);
-                judge(page, reads, strict && !cluster.mayMissLoss());
-                after = page.next();
+                checkPage(page, reads, strict && !cluster.mayHaveUndetectedLoss());
+                cursor = page.next();
             }
-            begin();
+            scheduleNextOperation();
         });
     }
 
-    private void judge(ListAnswer page, Map<String, History.Read> reads, boolean strict) {
-        Set<String> shown = prefixes(page);
+    private void checkPage(ListAnswer page, Map<String, History.Read> reads, boolean strict) {
+        Set<String> listed = checkedPrefixes(page);
         subdirectories.forEach((prefix, keys) -> {
-            boolean isInPage = (after == null || prefix.compareTo(after) > 0)
+            boolean isInPage = (cursor == null || prefix.compareTo(cursor) > 0)
                     && (page.next() == null || prefix.compareTo(page.next()) <= 0);
-            if (shown.contains(prefix)) {
+            if (listed.contains(prefix)) {
                 cluster.coverage().count("prefix listed");
                 if (keys.size() == 1 && written.containsKey(keys.get(0))) {
                     reads.get(keys.get(0)).answered(written.get(keys.get(0)), strict);
@@ -134,17 +135,17 @@ public final class SimDirectoryLister {
     }
 
     /** Checks that the page's entries are sorted and belong to the directory, and returns its prefixes. */
-    private Set<String> prefixes(ListAnswer page) {
+    private Set<String> checkedPrefixes(ListAnswer page) {
         Set<String> prefixes = new HashSet<>();
-        String last = after;
+        String last = cursor;
         for (ListEntry entry : page.entries()) {
             if (last != null && entry.key().compareTo(last) <= 0) {
-                cluster.broken(new Violation(Promise.LISTED_ONCE, entry.key() + " stands behind " + last));
+                cluster.reportViolation(new Violation(Promise.LISTED_ONCE, entry.key() + " stands behind " + last));
             }
             if (entry.isPrefix()
                     ? !subdirectories.containsKey(entry.key())
                     : entry.key().contains(DELIMITER)) {
-                cluster.broken(new Violation(Promise.NO_SURPRISE, entry + " is no entry of the directory"));
+                cluster.reportViolation(new Violation(Promise.NO_SURPRISE, entry + " is no entry of the directory"));
             }
             if (entry.isPrefix()) {
                 prefixes.add(entry.key());

@@ -19,21 +19,22 @@ import java.util.TreeMap;
 public final class SimLister {
     /** The prefix of the keys that are never deleted. */
     private static final String KEPT = "kept";
+
     private static final int KEPT_KEYS = 8;
     private static final int SMALL_PAGE = 6;
     /** Exceeds what the coordinator of a larger cluster requests from each node, so that their scans end at different keys. */
     private static final int LARGE_PAGE = 60;
 
-    private static final int LONGEST_PAUSE_NANOS = 60_000_000;
+    private static final int MAX_THINK_NANOS = 60_000_000;
 
     private final SimCluster cluster;
     private final Random random;
     private final SimClient client;
     /** The key after which the next page starts, or null for the first page. */
-    private String after;
+    private String cursor;
 
     private int writes;
-    private boolean over;
+    private boolean stopped;
 
     public SimLister(SimCluster cluster, Random random) {
         this.cluster = cluster;
@@ -41,52 +42,52 @@ public final class SimLister {
         this.client = new SimClient(cluster, "lister", random);
     }
 
-    /** Schedules a random operation, which schedules the next one, until {@link #end} is called. */
-    public void begin() {
-        cluster.time().after(random.nextInt(LONGEST_PAUSE_NANOS), () -> {
-            if (!over) {
-                call(this::begin);
+    /** Schedules a random operation, which schedules the next one, until {@link #stop} is called. */
+    public void scheduleNextOperation() {
+        cluster.time().schedule(random.nextInt(MAX_THINK_NANOS), () -> {
+            if (!stopped) {
+                runRandomOperation(this::scheduleNextOperation);
             }
         });
     }
 
     /** Lists the next page, or writes a key. */
-    public void call(Runnable then) {
-        SimNode node = cluster.anyCalled(random);
+    public void runRandomOperation(Runnable onFinished) {
+        SimNode node = cluster.randomTarget(random);
         if (writes < KEPT_KEYS || random.nextInt(4) == 0) {
             String key = KEPT + writes % KEPT_KEYS;
-            client.writeOver(node, key, "listed-" + writes++, ended -> then.run());
+            client.replaceOnAllReplicas(node, key, "listed-" + writes++, result -> onFinished.run());
         } else {
-            list(node, then);
+            list(node, onFinished);
         }
     }
 
-    public void end() {
-        over = true;
+    public void stop() {
+        stopped = true;
     }
 
-    private void list(SimNode node, Runnable then) {
+    private void list(SimNode node, Runnable onFinished) {
         Map<String, History.Read> reads = new TreeMap<>();
-        int r = cluster.judgedQuorum().r();
+        int r = cluster.checkedQuorum().r();
         cluster.history().keys().forEach(key -> reads.put(key, cluster.history().read(key, r)));
-        boolean strict = cluster.knowsNewestMembers(node) && !cluster.mayMissLoss();
-        client.list(node, after, 1 + random.nextInt(random.nextBoolean() ? SMALL_PAGE : LARGE_PAGE), page -> {
+        boolean strict = cluster.hasLatestTopology(node) && !cluster.mayHaveUndetectedLoss();
+        client.list(node, cursor, 1 + random.nextInt(random.nextBoolean() ? SMALL_PAGE : LARGE_PAGE), page -> {
             if (page != null) {
                 cluster.coverage().count("page listed");
                 cluster.log(() -> "lister got " + page);
-                judge(page, reads, strict && !cluster.mayMissLoss());
-                after = page.next();
-                cluster.coverage().count(after == null ? "list ended" : "list goes on");
+                checkPage(page, reads, strict && !cluster.mayHaveUndetectedLoss());
+                cursor = page.next();
+                cluster.coverage().count(cursor == null ? "list ended" : "list goes on");
             }
-            then.run();
+            onFinished.run();
         });
     }
 
-    private void judge(ListAnswer page, Map<String, History.Read> reads, boolean strict) {
-        String last = after;
+    private void checkPage(ListAnswer page, Map<String, History.Read> reads, boolean strict) {
+        String last = cursor;
         for (ListEntry entry : page.entries()) {
             if (last != null && entry.key().compareTo(last) <= 0) {
-                cluster.broken(new Violation(Promise.LISTED_ONCE, entry.key() + " stands behind " + last));
+                cluster.reportViolation(new Violation(Promise.LISTED_ONCE, entry.key() + " stands behind " + last));
             }
             last = entry.key();
             History.Read read = reads.remove(entry.key());
@@ -95,7 +96,7 @@ public final class SimLister {
             }
         }
         reads.forEach((key, read) -> {
-            boolean isInPage = (after == null || key.compareTo(after) > 0)
+            boolean isInPage = (cursor == null || key.compareTo(cursor) > 0)
                     && (page.next() == null || key.compareTo(page.next()) <= 0);
             if (key.startsWith(KEPT) && isInPage) {
                 read.answered(Seen.NOTHING, strict);

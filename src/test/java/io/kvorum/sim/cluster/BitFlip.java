@@ -20,7 +20,7 @@ record BitFlip(String file, int offset, int bit) {
     private static final String SNAPSHOT = "snapshot.json";
 
     /** Returns a copy of the content with the bit flipped. */
-    byte[] applied(byte[] content) {
+    byte[] applyTo(byte[] content) {
         byte[] flipped = content.clone();
         flipped[offset] ^= (byte) (1 << bit);
         return flipped;
@@ -32,12 +32,12 @@ record BitFlip(String file, int offset, int bit) {
      *
      * @param files the disk's files before the flip
      */
-    boolean isNoTear(Map<String, byte[]> files) {
+    boolean isDetectable(Map<String, byte[]> files) {
         if (file.equals(SNAPSHOT)) {
             return true;
         }
         long segment = segment(file);
-        if (segment < firstRead(files)) {
+        if (segment < firstReplayedSegment(files)) {
             return false;
         }
         boolean isLast = files.keySet().stream().noneMatch(other -> segment(other) > segment);
@@ -50,7 +50,7 @@ record BitFlip(String file, int offset, int bit) {
     }
 
     /** Returns the first segment that recovery replays. The snapshot covers the earlier ones. */
-    private static long firstRead(Map<String, byte[]> files) {
+    private static long firstReplayedSegment(Map<String, byte[]> files) {
         byte[] snapshot = files.getOrDefault(SNAPSHOT, new byte[0]);
         Matcher matcher = FIRST_SEGMENT.matcher(new String(snapshot, StandardCharsets.UTF_8));
         return matcher.find() ? Long.parseLong(matcher.group(1)) : 1;

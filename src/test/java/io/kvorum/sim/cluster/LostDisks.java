@@ -9,11 +9,11 @@ import java.util.Set;
  * those on a restored disk or a departed node.
  */
 final class LostDisks {
-    private static final long EVERY_NANOS = 500_000_000L;
+    private static final long POLL_INTERVAL_NANOS = 500_000_000L;
 
     private final SimCluster cluster;
     /** The nodes whose disk was lost or rolled back, and that do not yet serve all their keys again. */
-    private final Set<SimNode> lacking = new HashSet<>();
+    private final Set<SimNode> recovering = new HashSet<>();
 
     /** Whether a disk has been rolled back since all nodes were last recovered. */
     private boolean hasOldFiles;
@@ -23,31 +23,31 @@ final class LostDisks {
     }
 
     /** Records that the loss about to be reported is a rollback to old files. */
-    void restored() {
+    void recordRestore() {
         hasOldFiles = true;
     }
 
-    void lost(SimNode node) {
+    void recordLoss(SimNode node) {
         if (cluster.settings().keepSeconds() == 0) {
             return;
         }
-        boolean isWatching = !lacking.isEmpty();
-        lacking.add(node);
-        if (lacking.size() > 1 && (hasOldFiles || cluster.hasAskedToGo())) {
+        boolean isPolling = !recovering.isEmpty();
+        recovering.add(node);
+        if (recovering.size() > 1 && (hasOldFiles || cluster.wasLeaveRequested())) {
             cluster.coverage().count("purged values may return");
             cluster.history().purgedValuesMayReturn();
         }
-        if (!isWatching) {
-            watch();
+        if (!isPolling) {
+            poll();
         }
     }
 
-    private void watch() {
-        cluster.time().after(EVERY_NANOS, () -> {
-            lacking.removeIf(LostDisks::hasRecovered);
-            hasOldFiles &= !lacking.isEmpty();
-            if (!lacking.isEmpty()) {
-                watch();
+    private void poll() {
+        cluster.time().schedule(POLL_INTERVAL_NANOS, () -> {
+            recovering.removeIf(LostDisks::hasRecovered);
+            hasOldFiles &= !recovering.isEmpty();
+            if (!recovering.isEmpty()) {
+                poll();
             }
         });
     }

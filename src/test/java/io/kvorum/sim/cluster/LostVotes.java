@@ -9,7 +9,7 @@ import java.util.TreeSet;
  * lost conditional writes.
  */
 public final class LostVotes {
-    private static final long EVERY_NANOS = 100_000_000L;
+    private static final long POLL_INTERVAL_NANOS = 100_000_000L;
 
     private final SimCluster cluster;
     /** The nodes that have lost their disk since all nodes were last able to vote. */
@@ -20,44 +20,44 @@ public final class LostVotes {
     /** Whether all nodes have been able to vote at some point, which completes the first voter list. */
     private boolean hadVoters;
     /** Whether a disk was lost, or a leave requested, before that point. */
-    private boolean firstListSpoilt;
+    private boolean firstListAtRisk;
 
     LostVotes(SimCluster cluster) {
         this.cluster = cluster;
     }
 
     /** Polls for the rest of the run, and clears the losses whenever all nodes can vote. */
-    public void watch() {
+    public void poll() {
         if ((!hadVoters || !lost.isEmpty()) && allVote()) {
             hadVoters = true;
             lost.clear();
         }
-        cluster.time().after(EVERY_NANOS, this::watch);
+        cluster.time().schedule(POLL_INTERVAL_NANOS, this::poll);
     }
 
     private boolean allVote() {
-        return cluster.nodes().stream().filter(SimNode::wasStarted).allMatch(SimNode::votes);
+        return cluster.nodes().stream().filter(SimNode::wasStarted).allMatch(SimNode::canVote);
     }
 
-    void lostDisk(String node) {
+    void recordDiskLoss(String node) {
         lost.add(node);
         maxLost = Math.max(maxLost, lost.size());
-        firstListSpoilt |= !hadVoters;
+        firstListAtRisk |= !hadVoters;
     }
 
     /** Records that all members can vote again. Polling can miss that, because it includes departed nodes. */
-    public void restored() {
+    public void recordRecovery() {
         hadVoters = true;
         lost.clear();
     }
 
-    void askedToGo() {
-        firstListSpoilt |= !hadVoters;
+    void recordLeaveRequest() {
+        firstListAtRisk |= !hadVoters;
     }
 
     /** Whether the first voter list may have been incomplete, or a key may have lost a majority of its replicas. */
     public boolean mayNeedConfirmation() {
-        return firstListSpoilt || cluster.judgedQuorum().n() - maxLost < majority();
+        return firstListAtRisk || cluster.checkedQuorum().n() - maxLost < majority();
     }
 
     /** Whether all replicas that accepted some Paxos write may have lost their disks. */
@@ -66,6 +66,6 @@ public final class LostVotes {
     }
 
     private int majority() {
-        return VoterList.majorityOf(cluster.judgedQuorum().n());
+        return VoterList.majorityOf(cluster.checkedQuorum().n());
     }
 }

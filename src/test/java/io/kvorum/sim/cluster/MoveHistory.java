@@ -25,18 +25,20 @@ public final class MoveHistory {
     private final Map<String, Topology> lastSeen = new HashMap<>();
     /** The first layout seen with each version. All later ones must equal it. */
     private final Map<Long, ElectedLayout> byVersion = new HashMap<>();
+
     private final Set<Move> begun = new HashSet<>();
     /** The nodes that get no more client requests, because the operator is about to stop them. */
     private final Set<String> retired = new HashSet<>();
 
-    private BiConsumer<Moment, SimNode> listener = (moment, node) -> {};
+    private BiConsumer<Phase, SimNode> listener = (phase, node) -> {};
     private Topology newest = Topology.NONE;
     /** The cluster's count of election calls at the previous event. */
     private long electionCalls;
-    private boolean avoidsAll;
+
+    private boolean avoidsQuorumAll;
 
     /** The phases of a move that faults and requests target. */
-    public enum Moment {
+    public enum Phase {
         /** An election call has arrived while no move is in progress. */
         BEFORE_BEGINNING,
         /** The move has first appeared in a node's topology. */
@@ -53,8 +55,8 @@ public final class MoveHistory {
     }
 
     /** Sets the listener for phases. It also receives the first node to reach the phase, or null for an election call. */
-    public void onMoment(BiConsumer<Moment, SimNode> other) {
-        listener = other;
+    public void onPhase(BiConsumer<Phase, SimNode> newListener) {
+        listener = newListener;
     }
 
     /** Returns the merge of all topologies that any node has had. */
@@ -72,7 +74,7 @@ public final class MoveHistory {
     }
 
     /** Whether no move is in progress or requested, and no node is joining. */
-    public boolean isAtRest() {
+    public boolean isStable() {
         return !newest.layout().isMoving()
                 && newest.layout().wanted() == null
                 && newest.joining().isEmpty();
@@ -87,33 +89,33 @@ public final class MoveHistory {
     }
 
     /** Stops clients from using the quorum level ALL, for runs in which members are down but no request may fail. */
-    public void avoidAll(boolean avoids) {
-        avoidsAll = avoids;
+    public void setAvoidsQuorumAll(boolean avoids) {
+        avoidsQuorumAll = avoids;
     }
 
-    public boolean avoidsAll() {
-        return avoidsAll;
+    public boolean avoidsQuorumAll() {
+        return avoidsQuorumAll;
     }
 
     public void retire(SimNode node) {
         retired.add(node.id());
     }
 
-    public void recall(SimNode node) {
+    public void reinstate(SimNode node) {
         retired.remove(node.id());
     }
 
     /** Whether a node's own topology lacks a join or leave that happened without a move. */
     boolean lacksUnelectedChange(Topology own, Topology merged) {
         return merged.entries().stream()
-                .filter(entry -> begun.stream().noneMatch(move -> makes(move, entry)))
+                .filter(entry -> begun.stream().noneMatch(move -> isCauseOf(move, entry)))
                 .anyMatch(entry -> own.entries().stream()
                         .noneMatch(known -> known.id().equals(entry.id())
                                 && known.changedAt() == entry.changedAt()
                                 && known.isMember() == entry.isMember()));
     }
 
-    private static boolean makes(Move move, MemberEntry entry) {
+    private static boolean isCauseOf(Move move, MemberEntry entry) {
         return move.epoch() == entry.changedAt()
                 && (entry.isMember()
                         ? move.joining().contains(entry.member())
@@ -125,39 +127,39 @@ public final class MoveHistory {
         for (SimNode node : cluster.nodes()) {
             Topology known = node.isRunning() ? node.process().topology() : null;
             if (known != null && known.epoch() > 0 && lastSeen.put(node.id(), known) != known) {
-                learn(node, known);
+                recordTopology(node, known);
             }
         }
         if (cluster.electionCalls() > electionCalls) {
             electionCalls = cluster.electionCalls();
-            listener.accept(newest.layout().isMoving() ? Moment.BEFORE_END : Moment.BEFORE_BEGINNING, null);
+            listener.accept(newest.layout().isMoving() ? Phase.BEFORE_END : Phase.BEFORE_BEGINNING, null);
         }
     }
 
-    private void learn(SimNode node, Topology known) {
+    private void recordTopology(SimNode node, Topology known) {
         cluster.log(() -> node.id() + " goes by " + known.memberIds() + " at epoch " + known.epoch() + ", all nodes "
                 + known.nodeIds() + ", layout " + known.layout());
         ElectedLayout layout = known.layout();
-        ElectedLayout namesake = byVersion.putIfAbsent(layout.version(), layout);
-        if (namesake != null && !namesake.equals(layout)) {
-            cluster.broken(new Violation(
+        ElectedLayout sameVersion = byVersion.putIfAbsent(layout.version(), layout);
+        if (sameVersion != null && !sameVersion.equals(layout)) {
+            cluster.reportViolation(new Violation(
                     Promise.MOVES_END_ONCE,
-                    node.id() + " goes by " + layout + ", and another node went by " + namesake));
+                    node.id() + " goes by " + layout + ", and another node went by " + sameVersion));
         }
         ElectedLayout before = newest.layout();
         newest = newest.merge(known);
         ElectedLayout after = newest.layout();
         if (before.isMoving() && !before.next().equals(after.next())) {
-            count(before, after);
-            listener.accept(Moment.END, node);
+            countCoverage(before, after);
+            listener.accept(Phase.END, node);
         }
         if (after.isMoving() && begun.add(after.next())) {
             cluster.coverage().count("move begun");
-            listener.accept(Moment.BEGINNING, node);
+            listener.accept(Phase.BEGINNING, node);
         }
     }
 
-    private void count(ElectedLayout before, ElectedLayout after) {
+    private void countCoverage(ElectedLayout before, ElectedLayout after) {
         Move move = before.next();
         Coverage coverage = cluster.coverage();
         if (!move.equals(after.last())) {

@@ -13,24 +13,24 @@ import java.util.List;
  * node must count from scratch, and compares their sum with the counter.
  */
 public final class QuotaRecount {
-    private static final long PATIENCE_NANOS = 60_000_000_000L;
+    private static final long TIMEOUT_NANOS = 60_000_000_000L;
 
     private QuotaRecount() {}
 
     /** Runs the check against the node's records. Call it only after writes have stopped. */
-    public static void judge(SimCluster cluster, SimNode node, List<Record> held) {
+    public static void check(SimCluster cluster, SimNode node, List<Record> records) {
         List<Quota> quotas = new ArrayList<>(cluster.tuning().quotas());
         if (quotas.isEmpty()) {
             return;
         }
-        held.stream()
+        records.stream()
                 .map(record -> Character.toString(record.key().codePointAt(0)))
                 .distinct()
                 .forEach(first -> quotas.add(new Quota(first, Long.MAX_VALUE, false)));
         StorageService storage = node.process().storage();
         storage.setQuotas(quotas);
         cluster.time()
-                .runUntil(() -> storage.quotas().usage().stream().noneMatch(QuotaUsage::isCounting), PATIENCE_NANOS);
+                .runUntil(() -> storage.quotas().usage().stream().noneMatch(QuotaUsage::isCounting), TIMEOUT_NANOS);
         List<QuotaUsage> usage = storage.quotas().usage();
         long recounted = usage.stream().skip(1).mapToLong(QuotaUsage::usedBytes).sum();
         if (usage.get(0).usedBytes() != recounted) {

@@ -28,8 +28,8 @@ public enum SimBuild {
     }
 
     /** Adds this build's settings to a node's configuration. */
-    KvorumConfig configured(KvorumConfig usual) {
-        return this == HELD ? usual.with(new JsonObject("{\"cluster\":{\"maxLevel\":1}}")) : usual;
+    KvorumConfig configured(KvorumConfig base) {
+        return this == HELD ? base.with(new JsonObject("{\"cluster\":{\"maxLevel\":1}}")) : base;
     }
 
     /** Returns the description of this build that production code uses. */

@@ -57,9 +57,9 @@ import java.util.function.Supplier;
  * which disks were lost, from which checkers decide whether a guarantee applies to a request.
  */
 public final class SimCluster implements SimWire.WireSpy {
-    private static final byte[] RECORD = "{\"key\":".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] RECORD_PREFIX = "{\"key\":".getBytes(StandardCharsets.US_ASCII);
 
-    private static final int BRIEF = 700;
+    private static final int MAX_LOGGED_CHARS = 700;
 
     private final SimSettings settings;
     private final SimTime time;
@@ -67,10 +67,10 @@ public final class SimCluster implements SimWire.WireSpy {
     private final SimNetwork network;
     private final WriteOverlaps overlaps;
     private final History history;
-    private final Bounds bounds = new Bounds(this);
+    private final ResourceLimitChecker limitChecker = new ResourceLimitChecker(this);
     private final LostVotes lostVotes = new LostVotes(this);
     private final LostDisks lostDisks = new LostDisks(this);
-    private final LaterWrites later;
+    private final FutureBuildWriter futureBuildWriter;
     /** The global view of moves, or null if the run does not track them. */
     private final MoveHistory moves;
 
@@ -78,31 +78,33 @@ public final class SimCluster implements SimWire.WireSpy {
     private final Map<String, SimNode> byId = new HashMap<>();
     private final Map<String, SimNode> byAddress = new HashMap<>();
     /** The first write seen with each dot. All later records must agree with it. */
-    private final Map<Dot, Written> writtenUnder = new HashMap<>();
+    private final Map<Dot, Written> writesByDot = new HashMap<>();
     /** The nodes whose removal was requested, whether or not it succeeded. */
-    private final Set<String> askedToGo = new TreeSet<>();
+    private final Set<String> leaveRequested = new TreeSet<>();
     /** The founders whose removal was acknowledged, and that must stay out. Spare nodes are exempt, because they rejoin on restart. */
-    private final Set<String> letGo = new TreeSet<>();
+    private final Set<String> removed = new TreeSet<>();
     /** The nodes whose disk was lost or rolled back, and that have not yet learned so from a peer. */
-    private final Set<String> forgetful = new TreeSet<>();
-    /** Those of {@link #forgetful} that a peer may wrongly vouch for, because it has not seen them since their files were copied. */
+    private final Set<String> undetectedLosses = new TreeSet<>();
+    /** Those of {@link #undetectedLosses} that a peer may wrongly vouch for, because it has not seen them since their files were copied. */
     private final Set<String> vouchedFor = new TreeSet<>();
     /** Whether too many disks were lost at once for reliable detection. It is cleared when all those losses have been detected. */
-    private boolean lostTogether;
+    private boolean tooManyLosses;
 
     /** The number of calls delivered to each path. */
     private final Map<String, Long> calls = new HashMap<>();
+
     private final List<Consumer<String>> reservedPurgeListeners = new ArrayList<>();
     private BiConsumer<Wire.Call, Wire.Reply> replyListener = (call, reply) -> {};
     private BiConsumer<SimNode, BusMessage<?>> busListener = (node, message) -> {};
     private long lastLossNanos = -1;
     /** The transfer cursors seen so far, to recognize retried pages. */
-    private final Set<String> pagesAskedFor = new HashSet<>();
+    private final Set<String> requestedCursors = new HashSet<>();
     /** Another cluster that wrong addresses can reach; null if there is none. */
     private SimCluster neighbour;
 
     /** Whether the run injects no faults, so that requests must not fail. */
-    private boolean isCalm;
+    private boolean isFaultFree;
+
     private Tuning tuning = Tuning.NONE;
     private long tickMillis = NodeTimers.DEFAULT.tickMillis();
     /** Receives the event log, or is null if logging is off. */
@@ -122,24 +124,25 @@ public final class SimCluster implements SimWire.WireSpy {
     }
 
     /** Creates a cluster with extra configuration, which overrides the settings on every node. */
-    public SimCluster(SimSettings settings, JsonObject more, List<SimBuild> builds, long seed, Consumer<String> log) {
-        this(settings, more, builds, false, seed, log);
+    public SimCluster(
+            SimSettings settings, JsonObject extraConfig, List<SimBuild> builds, long seed, Consumer<String> log) {
+        this(settings, extraConfig, builds, false, seed, log);
     }
 
     /** Creates a cluster that optionally tracks moves, as the checkers require if an operator changes the layout. */
     public SimCluster(
             SimSettings settings,
-            JsonObject more,
+            JsonObject extraConfig,
             List<SimBuild> builds,
             boolean moves,
             long seed,
             Consumer<String> log) {
-        this(settings, more, builds, moves, new SimTime(), seed, log);
+        this(settings, extraConfig, builds, moves, new SimTime(), seed, log);
     }
 
     private SimCluster(
             SimSettings settings,
-            JsonObject more,
+            JsonObject extraConfig,
             List<SimBuild> builds,
             boolean moves,
             SimTime time,
@@ -153,22 +156,22 @@ public final class SimCluster implements SimWire.WireSpy {
         this.network = new SimNetwork(time, new Random(seed + 1), coverage);
         this.history = new History(
                         settings.policy(),
-                        judgedQuorum().n(),
+                        checkedQuorum().n(),
                         settings.repair() == RepairMode.BLOCKING
-                                ? judgedQuorum().w()
+                                ? checkedQuorum().w()
                                 : 0)
                 .ofEnding(new History.Ends(
-                        judgedQuorum().w(), 3 * SimSettings.MAX_SKEW_MILLIS, new SimClock(time)::wallMillis));
-        this.later = new LaterWrites(this, new Random(seed + 4));
+                        checkedQuorum().w(), 3 * SimSettings.MAX_SKEW_MILLIS, new SimClock(time)::wallMillis));
+        this.futureBuildWriter = new FutureBuildWriter(this, new Random(seed + 4));
         KvorumConfig defaults = KvorumConfig.defaults();
         for (int i = 0; i < settings.nodes() + settings.spare(); i++) {
-            KvorumConfig config = defaults.with(settings.config(i).mergeIn(more, true));
+            KvorumConfig config = defaults.with(settings.config(i).mergeIn(extraConfig, true));
             SimNode node = new SimNode(this, SimSettings.id(i), builds.get(i), config, new Random(seed + 100 + i));
             nodes.add(node);
             byId.put(node.id(), node);
             byAddress.put(SimSettings.address(node.id()), node);
         }
-        bounds.watch();
+        limitChecker.checkPeriodically();
     }
 
     /** Adds a cluster with the same name and node ids to the network. Its nodes still need addresses of their own. */
@@ -199,7 +202,7 @@ public final class SimCluster implements SimWire.WireSpy {
             coverage.count("page of reserved keys asked");
         } else if (call.path().equals("/internal/transfer")) {
             String cursor = TransferCodec.decodeRequest(call.body().getBytes()).cursor();
-            if (cursor != null && !pagesAskedFor.add(cursor)) {
+            if (cursor != null && !requestedCursors.add(cursor)) {
                 coverage.count("transfer page repeated");
             }
         } else if (call.path().equals("/internal/purge") && isEarly(call.body().toString())) {
@@ -218,24 +221,24 @@ public final class SimCluster implements SimWire.WireSpy {
     }
 
     /** Sets the tuning, which each node picks up at its next start. */
-    public void tune(Tuning other) {
-        tuning = other;
+    public void tune(Tuning newTuning) {
+        tuning = newTuning;
     }
 
     /**
      * Sets the tick interval of nodes that start from now on. Each tick pings all peers, which dominates the cost of a large idle cluster.
      */
-    public void tickEvery(long millis) {
+    public void setTickMillis(long millis) {
         tickMillis = millis;
     }
 
-    NodeTimers ticking(NodeTimers usual) {
+    NodeTimers withTick(NodeTimers base) {
         return new NodeTimers(
                 tickMillis,
-                usual.farewellMillis(),
-                usual.peerStartupWaitMillis(),
-                usual.warmUpMillis(),
-                usual.applicationStopMillis());
+                base.farewellMillis(),
+                base.peerStartupWaitMillis(),
+                base.warmUpMillis(),
+                base.applicationStopMillis());
     }
 
     public SimTime time() {
@@ -258,8 +261,8 @@ public final class SimCluster implements SimWire.WireSpy {
         return lostVotes;
     }
 
-    public LaterWrites later() {
-        return later;
+    public FutureBuildWriter futureBuildWriter() {
+        return futureBuildWriter;
     }
 
     /** Returns the global view of moves, or null if the run does not track them. */
@@ -271,8 +274,8 @@ public final class SimCluster implements SimWire.WireSpy {
      * Returns the N, W and R that the history is checked against. Runs with moves use fixed values: all their layouts have W + R > N, and
      * therefore give the same guarantees.
      */
-    public QuorumSpec judgedQuorum() {
-        return moves == null ? settings.spec() : Rings.USUAL;
+    public QuorumSpec checkedQuorum() {
+        return moves == null ? settings.spec() : Rings.DEFAULT_QUORUM;
     }
 
     /** Returns the current N, W and R, followed by those of a move in progress if it sets any. */
@@ -282,11 +285,11 @@ public final class SimCluster implements SimWire.WireSpy {
 
     /** Declares the run fault-free, so that a failed request is a violation from now on. */
     public void expectNoFailure() {
-        isCalm = true;
+        isFaultFree = true;
     }
 
-    public boolean isCalm() {
-        return isCalm;
+    public boolean isFaultFree() {
+        return isFaultFree;
     }
 
     public WriteOverlaps overlaps() {
@@ -294,19 +297,21 @@ public final class SimCluster implements SimWire.WireSpy {
     }
 
     /** Whether clients send requests to the node. In runs with moves, they use only nodes that have found their cluster. */
-    boolean isCalled(SimNode node) {
+    boolean isClientTarget(SimNode node) {
         return moves == null || moves.serves(node);
     }
 
     /** Picks a random node for a client's request. The node may be down. */
-    public SimNode anyCalled(Random random) {
-        List<SimNode> called = nodes.stream().filter(this::isCalled).toList();
-        return called.isEmpty() ? nodes.get(0) : called.get(random.nextInt(called.size()));
+    public SimNode randomTarget(Random random) {
+        List<SimNode> targets = nodes.stream().filter(this::isClientTarget).toList();
+        return targets.isEmpty() ? nodes.get(0) : targets.get(random.nextInt(targets.size()));
     }
 
     /** Returns the running nodes that clients send requests to. */
     public List<SimNode> running() {
-        return nodes.stream().filter(node -> node.isRunning() && isCalled(node)).toList();
+        return nodes.stream()
+                .filter(node -> node.isRunning() && isClientTarget(node))
+                .toList();
     }
 
     /** Whether every node that runs knows that all members hold only the keys that they replicate. */
@@ -348,7 +353,7 @@ public final class SimCluster implements SimWire.WireSpy {
      * Whether the node knows every topology change that any running node knows. Comparing epochs is not enough, because both sides of a
      * partition may have made a change.
      */
-    public boolean knowsNewestMembers(SimNode node) {
+    public boolean hasLatestTopology(SimNode node) {
         SimProcess process = node.process();
         if (process == null || process.topology() == null) {
             return false;
@@ -371,7 +376,7 @@ public final class SimCluster implements SimWire.WireSpy {
     }
 
     /** Counts the nodes that all running members regard as members, excluding those whose removal was requested. */
-    public int membersForAll() {
+    public int agreedMemberCount() {
         Set<String> members = new TreeSet<>(nodes.stream().map(SimNode::id).toList());
         for (SimNode node : nodes) {
             SimProcess process = node.process();
@@ -381,30 +386,30 @@ public final class SimCluster implements SimWire.WireSpy {
                 members.retainAll(process.topology().memberIds());
             }
         }
-        members.removeAll(askedToGo);
+        members.removeAll(leaveRequested);
         return members.size();
     }
 
     /** Records that the node's removal was requested. It may take effect at any later time. */
-    public void askedToGo(String id) {
-        askedToGo.add(id);
-        lostVotes.askedToGo();
+    public void recordLeaveRequest(String id) {
+        leaveRequested.add(id);
+        lostVotes.recordLeaveRequest();
     }
 
-    public boolean hasAskedToGo() {
-        return !askedToGo.isEmpty();
+    public boolean wasLeaveRequested() {
+        return !leaveRequested.isEmpty();
     }
 
     /** Records that the node's removal was acknowledged. */
-    public void letGo(String id) {
+    public void recordRemoval(String id) {
         coverage.count("node let go");
         if (nodes.indexOf(node(id)) < settings.nodes()) {
-            letGo.add(id);
+            removed.add(id);
         }
     }
 
     /** Stops counting departed nodes as holders of writes once all members have their ranges. The operator may then wipe them. */
-    private void relieveDepartedNodes() {
+    private void recordHandovers() {
         SimProcess newest = running().stream()
                 .map(SimNode::process)
                 .filter(process -> process != null && process.topology() != null)
@@ -418,17 +423,17 @@ public final class SimCluster implements SimWire.WireSpy {
     }
 
     /** Records that a node lost data. Its disk may have held the only record of a removal, so earlier removals are no longer checked. */
-    void lostDisk(String id, boolean unnoticed) {
-        relieveDepartedNodes();
-        history.lostDisk(id, unnoticed ? History.NOTHING : judgedQuorum().w());
-        lostVotes.lostDisk(id);
-        lostDisks.lost(node(id));
+    void recordDiskLoss(String id, boolean undetectable) {
+        recordHandovers();
+        history.lostDisk(id, undetectable ? History.NOTHING : checkedQuorum().w());
+        lostVotes.recordDiskLoss(id);
+        lostDisks.recordLoss(node(id));
         lastLossNanos = time.nowNanos();
-        letGo.clear();
+        removed.clear();
         vouchedFor.remove(id);
-        if (!unnoticed) {
-            forgetful.add(id);
-            noteIfTooManyAreLost();
+        if (!undetectable) {
+            undetectedLosses.add(id);
+            updateTooManyLosses();
         }
     }
 
@@ -436,8 +441,8 @@ public final class SimCluster implements SimWire.WireSpy {
      * Records that a disk was rolled back, and finds the losses that may now go undetected. A peer that has been down since the files were
      * copied sees nothing wrong with them, and the restored node has itself forgotten what it learned about others.
      */
-    void putBack() {
-        for (String id : forgetful) {
+    void recordRestore() {
+        for (String id : undetectedLosses) {
             if (nodes.stream().anyMatch(other -> mayVouch(other, id))) {
                 vouchedFor.add(id);
             }
@@ -457,15 +462,15 @@ public final class SimCluster implements SimWire.WireSpy {
     }
 
     /** Records that the node has learned from a peer that it lost data. */
-    void foundBehind(String id) {
-        forgetful.remove(id);
-        lostTogether &= !forgetful.isEmpty();
+    void recordLossDetected(String id) {
+        undetectedLosses.remove(id);
+        tooManyLosses &= !undetectedLosses.isEmpty();
         vouchedFor.remove(id);
     }
 
     /** Notes if so many losses are undetected that the affected nodes can confirm each other as new; see {@code IncarnationMonitor}. */
-    private void noteIfTooManyAreLost() {
-        int w = judgedQuorum().w();
+    private void updateTooManyLosses() {
+        int w = checkedQuorum().w();
         long others = nodes.stream()
                         .filter(SimNode::isRunning)
                         .map(node -> node.process().topology())
@@ -477,13 +482,13 @@ public final class SimCluster implements SimWire.WireSpy {
                 - 1L;
         long witnesses = Math.min(others, Math.max(1, Math.max(w - 1, others - (w - 1))));
         // The flag is sticky: a node that learns of its own loss still remembers nothing about the others.
-        lostTogether |= forgetful.size() > witnesses;
+        tooManyLosses |= undetectedLosses.size() > witnesses;
     }
 
     /** Whether a read may legitimately miss a write, because too many disks were lost or a peer may vouch for a rolled-back one. */
-    public boolean mayMissLoss() {
-        noteIfTooManyAreLost();
-        boolean may = lostTogether || !vouchedFor.isEmpty();
+    public boolean mayHaveUndetectedLoss() {
+        updateTooManyLosses();
+        boolean may = tooManyLosses || !vouchedFor.isEmpty();
         if (may) {
             coverage.count("read while a loss may go unseen");
         }
@@ -491,10 +496,10 @@ public final class SimCluster implements SimWire.WireSpy {
     }
 
     /** Checks that no removed node is a member of the topology. */
-    public void requireLetGo(Topology topology) {
-        for (String id : letGo) {
+    public void requireRemovedNodesAbsent(Topology topology) {
+        for (String id : removed) {
             if (topology.isMember(id)) {
-                broken(new Violation(Promise.CHANGES_OF_MEMBERS_STAY, id + " has left and is in " + topology));
+                reportViolation(new Violation(Promise.CHANGES_OF_MEMBERS_STAY, id + " has left and is in " + topology));
             }
         }
     }
@@ -527,28 +532,28 @@ public final class SimCluster implements SimWire.WireSpy {
     }
 
     /** Adds a node's event to both the trace hash and the log. */
-    public void trace(String what, String node) {
-        time.trace(what, node.hashCode());
-        log(() -> node + ": " + what);
+    public void trace(String event, String node) {
+        time.trace(event, node.hashCode());
+        log(() -> node + ": " + event);
     }
 
     /** Records an invariant violation. It is thrown when the history is next verified. */
-    public void broken(Violation violation) {
+    public void reportViolation(Violation violation) {
         log(violation::getMessage);
         history.broken(violation);
     }
 
     @Override
-    public void arrived(String to, Wire.Call call) {
+    public void onCallArrived(String to, Wire.Call call) {
         log(() -> "  " + call.headers().get(InternalHeaders.NODE) + " > " + to + " " + call.path() + " life "
                 + call.headers().get(InternalHeaders.INCARNATION) + " knows "
-                + call.headers().get(InternalHeaders.KNOWS) + " " + brief(call.body()));
+                + call.headers().get(InternalHeaders.KNOWS) + " " + truncate(call.body()));
         int size = call.body() == null ? 0 : call.body().length();
         time.trace(call.path(), to.hashCode() * 31L + size);
         calls.merge(call.path(), 1L, Long::sum);
-        bounds.arrived(to, call);
+        limitChecker.checkBatch(to, call);
         countScans(call);
-        later.requireNone(node(to), call.body());
+        futureBuildWriter.requireReadableBy(node(to), call.body());
         if (call.path().equals("/internal/replicate") || call.path().equals("/internal/vote")) {
             checkDots(call.body());
         }
@@ -556,7 +561,7 @@ public final class SimCluster implements SimWire.WireSpy {
             coverage.count("combined step");
         }
         if (call.path().equals("/internal/purge-reserved")) {
-            noteReservedPurge(call.body().toString());
+            recordReservedPurge(call.body().toString());
         } else if (call.path().startsWith("/internal/purge")) {
             for (String line : call.body().toString().lines().toList()) {
                 JsonObject tombstone = new JsonObject(line);
@@ -564,7 +569,7 @@ public final class SimCluster implements SimWire.WireSpy {
                     coverage.count("purge of a register asked");
                     continue;
                 }
-                notePurge(
+                recordPurge(
                         tombstone.getString("key"),
                         tombstone.getLong("millis"),
                         call.path().equals("/internal/purge"));
@@ -577,7 +582,7 @@ public final class SimCluster implements SimWire.WireSpy {
     }
 
     /** Records events that never cross the network: values being set aside, and purges by a sole member after a move. */
-    void noteBusMessage(SimNode node, BusMessage<?> message) {
+    void recordBusMessage(SimNode node, BusMessage<?> message) {
         busListener.accept(node, message);
         if (message instanceof StorageMessages.SetAside aside) {
             aside.records().stream().filter(record -> hasHistory(record.key())).forEach(record -> record.versioned()
@@ -590,14 +595,15 @@ public final class SimCluster implements SimWire.WireSpy {
         }
         if (moves != null && message instanceof StorageMessages.Purge purge) {
             PurgeRequest request = purge.request();
-            request.tombstones().forEach(tombstone -> notePurge(tombstone.key(), tombstone.millis(), request.remove()));
+            request.tombstones()
+                    .forEach(tombstone -> recordPurge(tombstone.key(), tombstone.millis(), request.remove()));
         }
     }
 
-    private void notePurge(String key, long deletedMillis, boolean gone) {
+    private void recordPurge(String key, long deletedMillis, boolean gone) {
         if (hasHistory(key)) {
             history.purge(key, deletedMillis, gone);
-            later.notePurge(key, deletedMillis);
+            futureBuildWriter.recordPurge(key, deletedMillis);
         }
     }
 
@@ -607,19 +613,20 @@ public final class SimCluster implements SimWire.WireSpy {
     }
 
     @Override
-    public void replied(String from, Wire.Call call, Wire.Reply reply) {
+    public void onReplySent(String from, Wire.Call call, Wire.Reply reply) {
         log(() -> "  " + call.headers().get(InternalHeaders.NODE) + " < " + from + " " + call.path() + " life "
                 + reply.header(InternalHeaders.INCARNATION) + " knows " + reply.header(InternalHeaders.KNOWS) + " "
                 + reply.status() + " "
-                + brief(reply.body()));
+                + truncate(reply.body()));
         replyListener.accept(call, reply);
         time.trace("reply", from.hashCode() * 31L + reply.status());
         String caller = call.headers().get(InternalHeaders.NODE);
         if (caller != null) {
-            later.requireNone(node(caller), reply.body());
+            futureBuildWriter.requireReadableBy(node(caller), reply.body());
         }
         if (reply.status() == 500) {
-            broken(new Violation(Promise.NO_SURPRISE, from + " answered " + call.path() + " with " + reply.body()));
+            reportViolation(
+                    new Violation(Promise.NO_SURPRISE, from + " answered " + call.path() + " with " + reply.body()));
         }
         if (call.path().equals("/internal/fetch") && reply.status() == 200) {
             checkDots(reply.body());
@@ -636,9 +643,9 @@ public final class SimCluster implements SimWire.WireSpy {
         busListener = listener;
     }
 
-    private static String brief(Buffer body) {
+    private static String truncate(Buffer body) {
         String text = String.valueOf(body);
-        return text.length() > BRIEF ? text.substring(0, BRIEF) : text;
+        return text.length() > MAX_LOGGED_CHARS ? text.substring(0, MAX_LOGGED_CHARS) : text;
     }
 
     private void checkDots(Buffer lines) {
@@ -646,8 +653,9 @@ public final class SimCluster implements SimWire.WireSpy {
         int from = 0;
         for (int i = 0; i <= bytes.length; i++) {
             if (i == bytes.length || bytes[i] == '\n') {
-                if (i - from > RECORD.length
-                        && Arrays.equals(bytes, from, from + RECORD.length, RECORD, 0, RECORD.length)) {
+                if (i - from > RECORD_PREFIX.length
+                        && Arrays.equals(
+                                bytes, from, from + RECORD_PREFIX.length, RECORD_PREFIX, 0, RECORD_PREFIX.length)) {
                     checkDots(Arrays.copyOfRange(bytes, from, i));
                 }
                 from = i + 1;
@@ -660,7 +668,7 @@ public final class SimCluster implements SimWire.WireSpy {
         reservedPurgeListeners.add(listener);
     }
 
-    private void noteReservedPurge(String body) {
+    private void recordReservedPurge(String body) {
         if (!body.contains("\"remove\":true")) {
             coverage.count("purge of reserved keys asked");
             return;
@@ -674,7 +682,7 @@ public final class SimCluster implements SimWire.WireSpy {
 
     /** A node with old files leaves a tombstone under the dot of each value that it sets aside. */
     private boolean isSetAside(Sibling tombstone) {
-        Written known = writtenUnder.get(tombstone.dot());
+        Written known = writesByDot.get(tombstone.dot());
         return known != null && known.value() != null && coverage.times("values set aside") > 0;
     }
 
@@ -682,7 +690,7 @@ public final class SimCluster implements SimWire.WireSpy {
     public void checkDots(byte[] line) {
         try {
             var record = RecordCodec.decode(line);
-            later.requireKept(record);
+            futureBuildWriter.requireAttributesPreserved(record);
             for (Sibling sibling : record.versioned().siblings()) {
                 if (sibling.isTombstone()
                         && (record.versioned().isReserved()
@@ -695,14 +703,14 @@ public final class SimCluster implements SimWire.WireSpy {
                         record.key(),
                         sibling.value(),
                         sibling.attributes().without(Attribute.ROUND).without(Attribute.RECEIPTS));
-                Written known = writtenUnder.putIfAbsent(sibling.dot(), written);
+                Written known = writesByDot.putIfAbsent(sibling.dot(), written);
                 if (known != null && !known.equals(written)) {
-                    broken(new Violation(
+                    reportViolation(new Violation(
                             Promise.ONE_DOT_ONE_VALUE, sibling.dot() + " is " + known + " and " + written));
                 }
             }
         } catch (MalformedRecordException e) {
-            broken(new Violation(Promise.NO_SURPRISE, "A node sent a broken record: " + e.getMessage(), e));
+            reportViolation(new Violation(Promise.NO_SURPRISE, "A node sent a broken record: " + e.getMessage(), e));
         }
     }
 }

@@ -21,7 +21,7 @@ import java.util.function.Function;
  * to the home loop and their responses are delayed by a {@link SimHop}.
  */
 final class SimFront implements Bus {
-    private final SimBus ofProcess;
+    private final SimBus processBus;
     private final SimHop toHome;
     private final SimHop fromHome;
     private final Coverage coverage;
@@ -32,8 +32,8 @@ final class SimFront implements Bus {
     private FrontService service;
 
     /** Creates the front loop with the given number, counted from 1. */
-    SimFront(String node, int number, SimCluster cluster, SimLoop loop, SimBus ofProcess, Random random) {
-        this.ofProcess = ofProcess;
+    SimFront(String node, int number, SimCluster cluster, SimLoop loop, SimBus processBus, Random random) {
+        this.processBus = processBus;
         this.toHome = new SimHop(cluster.time(), loop, random);
         this.fromHome = new SimHop(cluster.time(), loop, random);
         this.coverage = cluster.coverage();
@@ -44,53 +44,52 @@ final class SimFront implements Bus {
         return bus;
     }
 
-    /** Starts accepting requests. They are passed to the home loop until {@link #begin} is called. */
+    /** Starts accepting requests. They are passed to the home loop until {@link #startCoordinating} is called. */
     void start(KvorumConfig config) {
-        long timeoutMillis = RequestRules.waitMillis(config.quorum().maxTimeoutMs());
+        long timeoutMillis = RequestRules.busTimeoutMillis(config.quorum().maxTimeoutMs());
         bus.serve(
                 NodeBus.Part.REQUESTS,
-                question ->
-                        service == null ? bus.toHomeLoop().ask(question, timeoutMillis) : service.request(question));
+                message -> service == null ? bus.toHomeLoop().ask(message, timeoutMillis) : service.request(message));
     }
 
     /** Starts coordinating requests on this loop. */
-    void begin(
+    void startCoordinating(
             KvorumConfig config,
             CoordinatorService home,
             NodeView view,
-            CoordinatorService.Ports ofHome,
+            CoordinatorService.Ports homePorts,
             SimListener listener) {
         CoordinatorService.Ports ports = new CoordinatorService.Ports(
                 bus,
-                ofHome.wire(),
-                ofHome.scheduler(),
-                ofHome.clock(),
-                ofHome.entropy(),
-                ofHome.readBytes(),
-                ofHome.busy());
+                homePorts.wire(),
+                homePorts.scheduler(),
+                homePorts.clock(),
+                homePorts.entropy(),
+                homePorts.readBytes(),
+                homePorts.busy());
         service = new FrontService(config, home, view, ports, listener);
     }
 
-    /** Counts the items queued for peers. Call it only after {@link #begin}. */
+    /** Counts the items queued for peers. Call it only after {@link #startCoordinating}. */
     int waitingForPeers() {
         return service.waitingForPeers();
     }
 
     @Override
-    public <A> Future<A> ask(String address, BusMessage<A> question, long timeoutMillis) {
+    public <A> Future<A> ask(String address, BusMessage<A> message, long timeoutMillis) {
         if (address.equals(ownAddress)) {
             coverage.count("front loop took a request");
-            return ofProcess.ask(address, question, timeoutMillis);
+            return processBus.ask(address, message, timeoutMillis);
         }
-        if (question.getClass().getName().contains("FrontMessages")) {
-            coverage.count("front loop sent " + question.getClass().getSimpleName());
+        if (message.getClass().getName().contains("FrontMessages")) {
+            coverage.count("front loop sent " + message.getClass().getSimpleName());
         }
-        return ofProcess.ask(address, question, timeoutMillis, toHome, fromHome);
+        return processBus.ask(address, message, timeoutMillis, toHome, fromHome);
     }
 
     @Override
     public Registration serve(String address, Function<BusMessage<?>, Future<?>> handler) {
         ownAddress = address;
-        return ofProcess.serve(address, handler);
+        return processBus.serve(address, handler);
     }
 }

@@ -21,35 +21,35 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
     private final Coverage coverage;
     private final SimTime time;
     private final Consumer<Supplier<String>> log;
-    private final Consumer<Throwable> fatal;
-    private final Runnable foundBehind;
+    private final Consumer<Throwable> onFatal;
+    private final Runnable onDataLossDetected;
     /** Whether the node has reported that it cannot check its old files without the operator. */
     private boolean awaitsOperator;
 
     /**
      * Creates the listener for one incarnation of a node.
      *
-     * @param fatal is called when the process must exit, as after a failed fsync
-     * @param foundBehind is called when the node learns from a peer that it has lost data
+     * @param onFatal is called when the process must exit, as after a failed fsync
+     * @param onDataLossDetected is called when the node learns from a peer that it has lost data
      */
     SimListener(
             String node,
             Coverage coverage,
             SimTime time,
             Consumer<Supplier<String>> log,
-            Consumer<Throwable> fatal,
-            Runnable foundBehind) {
+            Consumer<Throwable> onFatal,
+            Runnable onDataLossDetected) {
         this.node = node;
         this.coverage = coverage;
         this.time = time;
         this.log = log;
-        this.fatal = fatal;
-        this.foundBehind = foundBehind;
+        this.onFatal = onFatal;
+        this.onDataLossDetected = onDataLossDetected;
     }
 
-    private void saw(String what) {
-        coverage.count(what);
-        time.trace(what, node.hashCode());
+    private void recordEvent(String event) {
+        coverage.count(event);
+        time.trace(event, node.hashCode());
     }
 
     @Override
@@ -62,8 +62,8 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
 
     @Override
     public void fatal(Throwable cause) {
-        saw("stopped after a failed fsync");
-        fatal.accept(cause);
+        recordEvent("stopped after a failed fsync");
+        onFatal.accept(cause);
     }
 
     @Override
@@ -75,61 +75,61 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
     public void notice(String message) {
         log.accept(() -> node + ": " + message);
         if (message.startsWith("Truncated wal-")) {
-            saw("torn tail cut");
+            recordEvent("torn tail cut");
         } else if (message.startsWith("Removed wal-")) {
-            saw("unfinished segment removed");
+            recordEvent("unfinished segment removed");
         } else if (message.contains("missing one of this node's earlier writes")) {
-            saw("actor renewed, others remembered more");
+            recordEvent("actor renewed, others remembered more");
         } else if (message.startsWith("This node's data is out of date")) {
-            saw("values set aside");
+            recordEvent("values set aside");
         } else if (message.endsWith("will reject writes until space is freed")) {
-            saw("disk full met by a batch");
+            recordEvent("disk full met by a batch");
         }
     }
 
     @Override
     public void skewRefused() {
-        saw("clock skew refused");
+        recordEvent("clock skew refused");
     }
 
     @Override
     public void snapshotTaken() {
-        saw("snapshot taken");
+        recordEvent("snapshot taken");
     }
 
     @Override
     public void scrubFoundDamage() {
-        saw("scrub found damage");
+        recordEvent("scrub found damage");
     }
 
     @Override
     public void scrubCompleted() {
-        saw("scrub completed");
+        recordEvent("scrub completed");
     }
 
     @Override
     public void requestEnded(Kind kind, Result result) {
-        saw(kind + " " + result);
+        recordEvent(kind + " " + result);
     }
 
     @Override
     public void repaired(String to) {
-        saw("repaired");
+        recordEvent("repaired");
     }
 
     @Override
     public void repairFailed(String to) {
-        saw("repair failed");
+        recordEvent("repair failed");
     }
 
     @Override
     public void forwarded(String to) {
-        saw("forwarded");
+        recordEvent("forwarded");
     }
 
     @Override
     public void roundEnded(boolean written) {
-        saw(written ? "round done" : "round failed");
+        recordEvent(written ? "round done" : "round failed");
     }
 
     @Override
@@ -139,48 +139,48 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
 
     @Override
     public void hedged(String late) {
-        saw("hedged");
+        recordEvent("hedged");
     }
 
     @Override
     public void hintsDelivered(String to) {
-        saw("redelivered");
+        recordEvent("redelivered");
     }
 
     @Override
     public void hintDropped(String to) {
-        saw("redelivery dropped");
+        recordEvent("redelivery dropped");
     }
 
     @Override
     public void comparing(Set<String> nodes) {
-        saw("comparison begun");
+        recordEvent("comparison begun");
     }
 
     @Override
     public void compared(Set<String> nodes, long records, long repaired) {
-        saw(nodes.isEmpty() ? "comparison given up" : repaired > 0 ? "comparison repaired" : "compared");
+        recordEvent(nodes.isEmpty() ? "comparison given up" : repaired > 0 ? "comparison repaired" : "compared");
     }
 
     @Override
     public void removed(int records) {
-        saw("record removed");
+        recordEvent("record removed");
     }
 
     @Override
     public void cleanedUp(long records) {
-        saw("records cleaned up");
+        recordEvent("records cleaned up");
     }
 
     @Override
     public void expiredRecordPurged() {
-        saw("ended record removed");
+        recordEvent("ended record removed");
     }
 
     @Override
     public void purged(int tombstones) {
         if (tombstones > 0) {
-            saw("tombstones purged");
+            recordEvent("tombstones purged");
             coverage.add("key purged", tombstones);
         }
     }
@@ -188,21 +188,21 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
     @Override
     public void purgeEnded(long removed, Set<String> silent, Set<String> down) {
         if (!silent.isEmpty()) {
-            saw("purge held up");
+            recordEvent("purge held up");
         }
     }
 
     @Override
     public void checkingOldFiles(Set<String> awaited) {
         if (!awaited.isEmpty()) {
-            saw("old files wait for a member");
+            recordEvent("old files wait for a member");
         }
     }
 
     @Override
     public void cannotCheckOldFiles(Set<String> replicas) {
         log.accept(() -> node + ": cannot check its old files, because " + replicas + " miss a source");
-        saw("old files wait for the operator");
+        recordEvent("old files wait for the operator");
         awaitsOperator = true;
     }
 
@@ -214,19 +214,19 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
     public void checkedOldFiles(long keptInDoubt) {
         awaitsOperator = false;
         log.accept(() -> node + ": has checked its old files, and keeps " + keptInDoubt + " values in doubt");
-        saw(keptInDoubt == 0 ? "old files checked" : "old values kept in doubt");
+        recordEvent(keptInDoubt == 0 ? "old files checked" : "old values kept in doubt");
     }
 
     @Override
     public void behind(Incarnation remembered) {
-        saw("found to lack data");
-        foundBehind.run();
+        recordEvent("found to lack data");
+        onDataLossDetected.run();
     }
 
     @Override
     public void started(Topology topology, double share, List<String> sources, int needed) {
         log.accept(() -> node + ": receives " + share + " from " + sources + ", needs " + needed + ", " + topology);
-        saw("range transfer started");
+        recordEvent("range transfer started");
     }
 
     @Override
@@ -237,22 +237,22 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
 
     @Override
     public void sourceFailed(String source, Throwable failure, long retryMillis) {
-        saw("range transfer source failed");
+        recordEvent("range transfer source failed");
     }
 
     @Override
     public void sourceGivenUp(String source) {
-        saw("range transfer source given up");
+        recordEvent("range transfer source given up");
     }
 
     @Override
     public void finished(Topology topology, long records) {
         log.accept(() -> node + ": received its ranges, " + records + " records");
-        saw("range transfer finished");
+        recordEvent("range transfer finished");
     }
 
     @Override
     public void notSaved(Throwable failure) {
-        saw("settled topology not saved");
+        recordEvent("settled topology not saved");
     }
 }

@@ -43,12 +43,12 @@ import java.util.stream.IntStream;
  * start it checks that recovery accepts intact files and refuses corrupt ones.
  */
 public final class SimNode {
-    private static final long RETRY_MILLIS = 700;
+    private static final long RESTART_DELAY_MILLIS = 700;
     private static final long MIN_DISK_NANOS = 20_000;
-    private static final int USUAL_DISK_NANOS = 300_000;
+    private static final int DISK_JITTER_NANOS = 300_000;
     private static final int LOG_SPACE_BYTES = 1024;
     /** The disk refuses one in this many in-place overwrites. */
-    private static final int REFUSED_OVERWRITES = 20;
+    private static final int REFUSE_OVERWRITE_ONE_IN = 20;
 
     private final SimCluster cluster;
     private final String id;
@@ -58,6 +58,7 @@ public final class SimNode {
     private SimListener listener;
     /** The store thread of the latest incarnation, or null if that uses the memory engine. */
     private SimStoreThread latestStoreThread;
+
     private SimBuild build;
     /** The build that the next incarnation will run. */
     private SimBuild nextBuild;
@@ -70,12 +71,12 @@ public final class SimNode {
     /** The upper bound of the extra latency of a slow disk; 0 for a healthy one. */
     private long extraDiskNanos;
     /** This node's own memory limits, or null to use those of the cluster's {@link Tuning}. */
-    private MemorySettings ownMemory;
+    private MemorySettings memoryOverride;
 
-    /** Whether the crash armed by {@link #crashInDiskWork} is a power loss rather than a kill. */
-    private boolean powerGoes;
+    /** Whether the crash armed by {@link #crashAtDiskOperation} is a power loss rather than a kill. */
+    private boolean pendingCrashLosesPower;
     /** Whether the supervisor restarts the process after it exits. */
-    private boolean wanted;
+    private boolean autoRestart;
     /** Whether the next start uses {@code --salvage}. */
     private boolean salvageNext;
     /** Whether a corrupt disk is always salvaged. Otherwise it is wiped half of the time. */
@@ -84,10 +85,11 @@ public final class SimNode {
     private boolean damaged;
 
     /** Whether the corruption cannot be mistaken for a torn write, so that the node must refuse to start. */
-    private boolean mustRefuse;
+    private boolean mustRefuseToStart;
 
     /** When the latest pause ended: {@code Long.MAX_VALUE} during a pause, and -1 before the first. */
     private long lastPausedNanos = -1;
+
     private Throwable startFailure;
 
     SimNode(SimCluster cluster, String id, SimBuild build, KvorumConfig config, Random random) {
@@ -114,7 +116,7 @@ public final class SimNode {
 
     /** Whether a process exists, even if it is starting, stopping or paused. */
     public boolean isRunning() {
-        return process != null && !loop.hasExpired();
+        return process != null && !loop.isTerminated();
     }
 
     /** Whether the process has finished starting, and is neither stopping nor paused. */
@@ -128,8 +130,8 @@ public final class SimNode {
     }
 
     /** Installs a build, which takes effect at the next start. */
-    public void exchange(SimBuild other) {
-        nextBuild = other;
+    public void installBuild(SimBuild newBuild) {
+        nextBuild = newBuild;
     }
 
     /** Whether the node has logged that only the operator can decide about its old files. */
@@ -138,9 +140,9 @@ public final class SimNode {
     }
 
     /** Stops injecting stalls into the current process, if it uses the disk engine. */
-    public void endStalls() {
+    public void disableStalls() {
         if (latestStoreThread != null) {
-            latestStoreThread.endStalls();
+            latestStoreThread.disableStalls();
         }
     }
 
@@ -149,8 +151,8 @@ public final class SimNode {
     }
 
     /** Replaces the configuration, with effect from the next start. */
-    public void configure(KvorumConfig other) {
-        config = other;
+    public void configure(KvorumConfig newConfig) {
+        config = newConfig;
     }
 
     /** Returns the build of the latest incarnation. */
@@ -159,42 +161,42 @@ public final class SimNode {
     }
 
     /** Returns the build to start. Once the cluster's level has risen, an operator would start only the current one. */
-    private SimBuild allowed(SimBuild wish) {
-        if (wish == SimBuild.TODAY || !clusterHasRisen()) {
-            return wish;
+    private SimBuild compatibleBuild(SimBuild requested) {
+        if (requested == SimBuild.TODAY || !hasClusterLevelRisen()) {
+            return requested;
         }
-        cluster.coverage().count("no way back to " + wish);
+        cluster.coverage().count("no way back to " + requested);
         return SimBuild.TODAY;
     }
 
     /** Whether the cluster's level has risen beyond this node's build. */
     public boolean isTooOld() {
-        return build != SimBuild.TODAY && clusterHasRisen();
+        return build != SimBuild.TODAY && hasClusterLevelRisen();
     }
 
-    private boolean clusterHasRisen() {
-        return cluster.nodes().stream().anyMatch(SimNode::hasRisen);
+    private boolean hasClusterLevelRisen() {
+        return cluster.nodes().stream().anyMatch(SimNode::hasLevelRisen);
     }
 
-    private boolean hasRisen() {
+    private boolean hasLevelRisen() {
         byte[] identity = disk.files().get("identity.json");
         return identity != null && !new String(identity, StandardCharsets.UTF_8).contains("\"format\":1");
     }
 
     /** Starts a process unless one is running, and enables automatic restarts. Advance time to let it come up. */
     public void start() {
-        wanted = true;
+        autoRestart = true;
         if (isRunning()) {
             return;
         }
-        loop = new SimLoop(cluster.time(), random, this::diskNanos, this::broken);
-        build = allowed(nextBuild);
+        loop = new SimLoop(cluster.time(), random, this::drawDiskLatencyNanos, this::onUncaught);
+        build = compatibleBuild(nextBuild);
         SimLoop incarnation = loop;
-        SimBus bus = new SimBus(loop, this::broken);
-        bus.onMessage(message -> cluster.noteBusMessage(this, message));
+        SimBus bus = new SimBus(loop, this::onUncaught);
+        bus.onMessage(message -> cluster.recordBusMessage(this, message));
         if (build == SimBuild.RELEASED) {
             // The first release serves any caller with its cluster's name, so newer nodes must protect themselves.
-            bus.skip(CoordinatorMessages.CheckCluster.class);
+            bus.stub(CoordinatorMessages.CheckCluster.class);
         }
         SimWire wire = new SimWire(id, build, loop, cluster.time(), cluster.network(), cluster::nodeAt, cluster.spy());
         listener = new SimListener(
@@ -202,15 +204,15 @@ public final class SimNode {
                 cluster.coverage(),
                 cluster.time(),
                 cluster::log,
-                cause -> fatal(incarnation, cause),
-                () -> cluster.foundBehind(id));
-        EngineType engine = ownMemory == null ? cluster.tuning().engine(random) : EngineType.MEMORY;
+                cause -> onFatal(incarnation, cause),
+                () -> cluster.recordLossDetected(id));
+        EngineType engine = memoryOverride == null ? cluster.tuning().engine(random) : EngineType.MEMORY;
         SimStoreThread storeThread =
                 engine == EngineType.DISK ? new SimStoreThread(loop, random, cluster.coverage()) : null;
         latestStoreThread = storeThread;
         // Half of the memory engine's incarnations can use asynchronous kernel I/O.
-        disk.overwriteOn(random.nextBoolean() && storeThread == null ? loop.kernel() : null);
-        disk.refuseOverwrites(() -> random.nextInt(REFUSED_OVERWRITES) == 0);
+        disk.enableOverwrites(random.nextBoolean() && storeThread == null ? loop.kernel() : null);
+        disk.refuseOverwrites(() -> random.nextInt(REFUSE_OVERWRITE_ONE_IN) == 0);
         Tuning tuning = cluster.tuning();
         List<SimFront> fronts = IntStream.rangeClosed(1, tuning.frontLoops())
                 .mapToObj(number -> new SimFront(id, number, cluster, incarnation, bus, random))
@@ -222,7 +224,7 @@ public final class SimNode {
                 bus,
                 fronts,
                 tuning.busy(),
-                cluster.ticking(tuning.timers()),
+                cluster.withTick(tuning.timers()),
                 wire,
                 clock,
                 random::nextLong,
@@ -235,41 +237,42 @@ public final class SimNode {
                                 .withFaults(fault -> storeThread != null
                                         && extraDiskNanos > 0
                                         && isUp()
-                                        && storeThread.strikes(fault, cluster::broken)),
+                                        && storeThread.tryInject(fault, cluster::reportViolation)),
                         storeThread,
                         tuning,
                         cluster.settings().snapshotMillis())
-                .onComplete(up -> started(), failure -> startFailed(incarnation, failure));
+                .onComplete(up -> onStarted(), failure -> onStartFailed(incarnation, failure));
     }
 
-    private void started() {
+    private void onStarted() {
         cluster.trace("up", id);
         startFailure = null;
-        if (mustRefuse && !salvageNext) {
-            cluster.broken(new Violation(Promise.DAMAGE_IS_REPORTED, id + " started as if its files were whole"));
+        if (mustRefuseToStart && !salvageNext) {
+            cluster.reportViolation(
+                    new Violation(Promise.DAMAGE_IS_REPORTED, id + " started as if its files were whole"));
         }
         // Recovery has read all files, so any corruption has now been reported and salvaged.
         damaged = false;
-        mustRefuse = false;
+        mustRefuseToStart = false;
         salvageNext = false;
     }
 
     private StorageSettings storageSettings(ConflictSetting conflicts, boolean salvage) {
-        StorageSettings usual = NodeOptions.storage(config, conflicts::policy, salvage);
+        StorageSettings base = NodeOptions.storage(config, conflicts::policy, salvage);
         return new StorageSettings(
-                usual.nodeId(),
-                usual.clusterName(),
+                base.nodeId(),
+                base.clusterName(),
                 build.build(),
-                usual.conflicts(),
-                usual.fsync(),
-                usual.fsyncIntervalMillis(),
+                base.conflicts(),
+                base.fsync(),
+                base.fsyncIntervalMillis(),
                 cluster.settings().segmentBytes(),
                 LOG_SPACE_BYTES,
-                usual.batchRecords(),
-                usual.batchBytes(),
-                usual.maxSiblings(),
-                usual.maxSkewMillis(),
-                usual.diskReserveBytes(),
+                base.batchRecords(),
+                base.batchBytes(),
+                base.maxSiblings(),
+                base.maxSkewMillis(),
+                base.diskReserveBytes(),
                 memory(),
                 salvage,
                 EngineType.MEMORY);
@@ -277,42 +280,43 @@ public final class SimNode {
 
     /** Sets this node's memory limits, with effect from the next start. Null restores those of the cluster. */
     public void limitMemory(MemorySettings memoryOrNull) {
-        ownMemory = memoryOrNull;
+        memoryOverride = memoryOrNull;
     }
 
     public MemorySettings memory() {
-        return ownMemory == null ? cluster.tuning().memory() : ownMemory;
+        return memoryOverride == null ? cluster.tuning().memory() : memoryOverride;
     }
 
-    private long diskNanos() {
-        long usual = MIN_DISK_NANOS + random.nextInt(USUAL_DISK_NANOS);
-        return extraDiskNanos == 0 ? usual : usual + (long) (random.nextDouble() * extraDiskNanos);
+    private long drawDiskLatencyNanos() {
+        long base = MIN_DISK_NANOS + random.nextInt(DISK_JITTER_NANOS);
+        return extraDiskNanos == 0 ? base : base + (long) (random.nextDouble() * extraDiskNanos);
     }
 
     /** Handles an exception from a task of the process. Anything but an injected crash or I/O error is a violation. */
-    private void broken(Throwable failure) {
+    private void onUncaught(Throwable failure) {
         if (failure instanceof PowerLoss) {
-            cluster.coverage().count(powerGoes ? "power lost inside disk work" : "killed inside disk work");
-            crash(powerGoes);
+            cluster.coverage()
+                    .count(pendingCrashLosesPower ? "power lost inside disk work" : "killed inside disk work");
+            crash(pendingCrashLosesPower);
         } else if (failure instanceof StorageException refusal && refusal.kind() == StorageException.Kind.IO) {
             cluster.log(() -> id + ": " + refusal.getMessage());
         } else {
-            cluster.broken(new Violation(Promise.NO_SURPRISE, id + " failed: " + failure, failure));
+            cluster.reportViolation(new Violation(Promise.NO_SURPRISE, id + " failed: " + failure, failure));
         }
     }
 
-    private void fatal(SimLoop incarnation, Throwable cause) {
+    private void onFatal(SimLoop incarnation, Throwable cause) {
         cluster.log(() -> id + ": stops, " + cause);
-        incarnation.later(() -> {
+        incarnation.enqueue(() -> {
             if (incarnation == loop) {
                 kill();
-                restartSoon();
+                scheduleRestart();
             }
         });
     }
 
-    private void startFailed(SimLoop incarnation, Throwable failure) {
-        if (incarnation != loop || incarnation.hasExpired()) {
+    private void onStartFailed(SimLoop incarnation, Throwable failure) {
+        if (incarnation != loop || incarnation.isTerminated()) {
             return;
         }
         cluster.log(() -> id + ": does not start, " + failure);
@@ -322,11 +326,12 @@ public final class SimNode {
                 failure instanceof StorageException refusal && refusal.kind() == StorageException.Kind.CORRUPT;
         kill();
         if (corrupt && !damaged) {
-            cluster.broken(new Violation(Promise.STARTS_AGAIN, id + " refuses whole files: " + failure, failure));
+            cluster.reportViolation(
+                    new Violation(Promise.STARTS_AGAIN, id + " refuses whole files: " + failure, failure));
             return;
         }
         if (corrupt) {
-            mustRefuse = false;
+            mustRefuseToStart = false;
             cluster.coverage().count("corruption reported");
             if (alwaysSalvages || random.nextBoolean()) {
                 cluster.coverage().count("salvaged");
@@ -335,53 +340,55 @@ public final class SimNode {
                 wipe();
             }
         }
-        restartSoon();
+        scheduleRestart();
     }
 
     /** Restarts the process after a delay, as a supervisor would. */
-    private void restartSoon() {
-        cluster.time().after(RETRY_MILLIS * 1_000_000, () -> {
-            if (wanted) {
+    private void scheduleRestart() {
+        cluster.time().schedule(RESTART_DELAY_MILLIS * 1_000_000, () -> {
+            if (autoRestart) {
                 start();
             }
         });
     }
 
     /** Delivers a peer's call to the process. */
-    void receive(Wire.Call call, Consumer<Wire.Reply> reply, Runnable reset) {
+    void receive(Wire.Call call, Consumer<Wire.Reply> reply, Runnable onReset) {
         SimProcess incarnation = process;
-        loop.run(() -> incarnation.receive(incarnation.answer(call), done -> reply.accept(done.result()), reset));
+        loop.run(() ->
+                incarnation.receive(incarnation.handlePeerCall(call), done -> reply.accept(done.result()), onReset));
     }
 
     /**
      * Delivers a client's request to the process, which must be running.
      *
-     * @param answered receives the completed response
-     * @param reset runs instead if the process is killed first; after a power loss, neither callback runs
+     * @param onResponse receives the completed response
+     * @param onReset runs instead if the process is killed first; after a power loss, neither callback runs
      */
-    public <A> void receive(BusMessage<A> message, long timeoutMillis, Consumer<Future<A>> answered, Runnable reset) {
+    public <A> void receive(
+            BusMessage<A> message, long timeoutMillis, Consumer<Future<A>> onResponse, Runnable onReset) {
         SimProcess incarnation = process;
-        Runnable ended = cluster.isCalm() && message instanceof CoordinatorMessages.Write write
+        Runnable recordEnd = cluster.isFaultFree() && message instanceof CoordinatorMessages.Write write
                 ? cluster.overlaps().begin(write.request())
                 : () -> {};
-        Consumer<Future<A>> noted = answered.andThen(answer -> ended.run());
-        loop.run(() -> incarnation.receive(incarnation.request(message, timeoutMillis), noted, reset));
+        Consumer<Future<A>> respondAndRecord = onResponse.andThen(response -> recordEnd.run());
+        loop.run(() -> incarnation.receive(incarnation.request(message, timeoutMillis), respondAndRecord, onReset));
     }
 
     /** Reads the key's record directly from this node's storage. Returns null if there is none. */
-    public Record held(String key) {
+    public Record storedRecord(String key) {
         Fetched fetched = process.storage().handle(Fetch.of(key)).result();
         return fetched.found().get(0).record();
     }
 
     /** Reads the key's versions directly from this node's storage. They are empty if there is no record. */
-    public Versioned state(String key) {
-        Record held = held(key);
-        return held == null ? Versioned.empty() : held.versioned();
+    public Versioned storedState(String key) {
+        Record stored = storedRecord(key);
+        return stored == null ? Versioned.empty() : stored.versioned();
     }
 
     /** Whether the node can vote in Paxos rounds for all its keys. */
-    public boolean votes() {
+    public boolean canVote() {
         return isUp()
                 && !process.isReceiving()
                 && process.voting() != null
@@ -407,28 +414,28 @@ public final class SimNode {
         crash(true);
     }
 
-    private void crash(boolean power) {
+    private void crash(boolean losesPower) {
         if (!isRunning()) {
             return;
         }
-        cluster.trace(power ? "power loss" : "kill", id);
-        process.end(!power);
+        cluster.trace(losesPower ? "power loss" : "kill", id);
+        process.terminate(!losesPower);
         process = null;
-        disk = power ? disk.afterPowerLoss(random) : disk.afterKill();
-        powerGoes = false;
+        disk = losesPower ? disk.afterPowerLoss(random) : disk.afterKill();
+        pendingCrashLosesPower = false;
     }
 
     /** Arms a kill or power loss that interrupts a future disk operation, counted from now. */
-    public void crashInDiskWork(int operation, boolean power) {
+    public void crashAtDiskOperation(int operation, boolean losesPower) {
         if (isRunning()) {
-            powerGoes = power;
+            pendingCrashLosesPower = losesPower;
             disk.losePowerAt(operation);
         }
     }
 
     /** Begins a graceful shutdown, like SIGTERM. */
     public void stop() {
-        wanted = false;
+        autoRestart = false;
         if (!isRunning()) {
             return;
         }
@@ -438,16 +445,16 @@ public final class SimNode {
             if (incarnation == loop && isRunning()) {
                 cluster.coverage().count(stopped.succeeded() ? "stopped cleanly" : "stopped with a failure");
                 crash(false);
-                if (wanted) {
-                    restartSoon();
+                if (autoRestart) {
+                    scheduleRestart();
                 }
             }
         });
     }
 
     /** Disables automatic restarts until the next {@link #start}. */
-    public void leaveDown() {
-        wanted = false;
+    public void disableAutoRestart() {
+        autoRestart = false;
     }
 
     public void pause() {
@@ -484,9 +491,9 @@ public final class SimNode {
         cluster.trace("wipe", id);
         disk = new FaultyDisk();
         damaged = false;
-        mustRefuse = false;
+        mustRefuseToStart = false;
         salvageNext = false;
-        cluster.lostDisk(id, false);
+        cluster.recordDiskLoss(id, false);
     }
 
     /** Whether files were corrupted since the last successful start. */
@@ -495,7 +502,7 @@ public final class SimNode {
     }
 
     /** Returns a deep copy of the disk's files, by name. */
-    public Map<String, byte[]> backup() {
+    public Map<String, byte[]> copyFiles() {
         Map<String, byte[]> files = new TreeMap<>();
         disk.files().forEach((name, bytes) -> files.put(name, bytes.clone()));
         return files;
@@ -504,17 +511,17 @@ public final class SimNode {
     /**
      * Rolls the disk back to an earlier copy, and tells the checkers about the loss. The node must be down.
      *
-     * @param unnoticed whether the cluster may be unable to detect the rollback, as with an unmodified copy from the latest incarnation
+     * @param undetectable whether the cluster may be unable to detect the rollback, as with an unmodified copy from the latest incarnation
      */
-    public void restore(Map<String, byte[]> files, boolean unnoticed) {
+    public void restore(Map<String, byte[]> files, boolean undetectable) {
         cluster.coverage().count("old data restored");
         cluster.trace("restore", id);
-        disk = FaultyDisk.holding(files);
-        mustRefuse = false;
-        cluster.lostDisks().restored();
-        cluster.lostDisk(id, unnoticed);
-        if (!unnoticed) {
-            cluster.putBack();
+        disk = FaultyDisk.withFiles(files);
+        mustRefuseToStart = false;
+        cluster.lostDisks().recordRestore();
+        cluster.recordDiskLoss(id, undetectable);
+        if (!undetectable) {
+            cluster.recordRestore();
         }
     }
 
@@ -522,9 +529,9 @@ public final class SimNode {
      * Replaces the disk's files with possibly corrupt or foreign ones, without relaxing the history's checks. They are salvaged if the node
      * refuses them as corrupt. The node must be down.
      */
-    public void damage(Map<String, byte[]> files) {
+    public void replaceFiles(Map<String, byte[]> files) {
         cluster.trace("damage", id);
-        disk = FaultyDisk.holding(files);
+        disk = FaultyDisk.withFiles(files);
         damaged = true;
         alwaysSalvages = true;
     }
@@ -542,10 +549,10 @@ public final class SimNode {
     /**
      * Flips a random bit in the log or the snapshot. The node must be down.
      *
-     * @param mayGoUnnoticed if false, the flip is skipped unless recovery is certain to detect it
+     * @param allowUndetectable if false, the flip is skipped unless recovery is certain to detect it
      */
-    public void flipBit(boolean mayGoUnnoticed) {
-        Map<String, byte[]> all = backup();
+    public void flipBit(boolean allowUndetectable) {
+        Map<String, byte[]> all = copyFiles();
         String[] names = all.entrySet().stream()
                 .filter(file ->
                         file.getKey().startsWith("wal-") || file.getKey().equals("snapshot.json"))
@@ -557,15 +564,15 @@ public final class SimNode {
         }
         String name = names[random.nextInt(names.length)];
         BitFlip flip = new BitFlip(name, random.nextInt(all.get(name).length), random.nextInt(8));
-        if (!mayGoUnnoticed && !flip.isNoTear(all)) {
+        if (!allowUndetectable && !flip.isDetectable(all)) {
             return;
         }
-        mustRefuse |= flip.isNoTear(all);
-        all.put(name, flip.applied(all.get(name)));
-        disk = FaultyDisk.holding(all);
+        mustRefuseToStart |= flip.isDetectable(all);
+        all.put(name, flip.applyTo(all.get(name)));
+        disk = FaultyDisk.withFiles(all);
         damaged = true;
         cluster.coverage().count("bit flipped");
         cluster.trace("bit flip", id);
-        cluster.lostDisk(id, true);
+        cluster.recordDiskLoss(id, true);
     }
 }

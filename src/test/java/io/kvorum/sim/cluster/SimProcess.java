@@ -73,7 +73,7 @@ public final class SimProcess {
     private final NodeView view;
     private final InternalCalls calls;
     /** One callback per request in flight, which resets the caller's connection if the process is killed. */
-    private final Set<Runnable> resets = new LinkedHashSet<>();
+    private final Set<Runnable> connectionResets = new LinkedHashSet<>();
 
     private Status status = Status.STARTING;
     /** Whether responses to peers carry the node's health diagnosis. They do only in tuned runs. */
@@ -82,6 +82,7 @@ public final class SimProcess {
     private boolean isDraining;
     /** This and the following fields are null until startup reaches them. */
     private Executor storeThread;
+
     private StorageService storage;
     private SimTables tables;
     private StoredState stored;
@@ -166,7 +167,7 @@ public final class SimProcess {
                     ports.bus().serve(NodeBus.Part.STORAGE, thread == null ? opened::handle : queue::handle);
                     return readState(settings.salvage());
                 })
-                .compose(found -> open())
+                .compose(found -> discoverCluster())
                 .onSuccess(ready -> {
                     status = Status.UP;
                     snapshotEvery(snapshotMillis);
@@ -185,9 +186,9 @@ public final class SimProcess {
                     fronts.forEach(front -> front.start(config));
                     discovery = Discovery.of(config, stored, address, view, ports);
                     PeerStartupWait wait = new PeerStartupWait(discovery, () -> coordinator, view, ports, timers);
-                    ports.bus().serve(NodeBus.Part.REQUESTS, wait.before(CoordinatorService::request));
-                    ports.bus().serve(NodeBus.Part.COORDINATOR, wait.before((begun, message) -> begun.clusterHandlers()
-                            .answer(message)));
+                    ports.bus().serve(NodeBus.Part.REQUESTS, wait.wrap(CoordinatorService::request));
+                    ports.bus().serve(NodeBus.Part.COORDINATOR, wait.wrap((begun, message) -> begun.clusterHandlers()
+                            .dispatch(message)));
                     read.complete();
                 },
                 read::fail);
@@ -195,12 +196,12 @@ public final class SimProcess {
     }
 
     /** Completes when the coordinator has started, or discovery is waiting for peers that may start only after this node is ready. */
-    private Future<Void> open() {
+    private Future<Void> discoverCluster() {
         Promise<Void> ready = Promise.promise();
         discovery.unhurried().onSuccess(waits -> ready.tryComplete());
         discovery
                 .run()
-                .compose(this::begin)
+                .compose(this::startCoordinator)
                 .onSuccess(begun -> ready.tryComplete())
                 .onFailure(failure -> {
                     if (!ready.tryFail(failure)) {
@@ -210,7 +211,7 @@ public final class SimProcess {
         return ready.future();
     }
 
-    private Future<Void> begin(BootstrapDecision.Start start) {
+    private Future<Void> startCoordinator(BootstrapDecision.Start start) {
         Promise<StartingState> read = Promise.promise();
         loop.run(() -> StartingFiles.read(stored, start, config), read::complete, read::fail);
         return read.future().compose(starting -> {
@@ -222,7 +223,7 @@ public final class SimProcess {
                     ports,
                     new CoordinatorService.Listeners(listener, listener));
             coordinator.clusterHandlers().on(StatusMessages.GetStatus.class, get -> status());
-            fronts.forEach(front -> front.begin(conflicts.config(), coordinator, view, ports, listener));
+            fronts.forEach(front -> front.startCoordinating(conflicts.config(), coordinator, view, ports, listener));
             return coordinator.start(timers);
         });
     }
@@ -291,7 +292,7 @@ public final class SimProcess {
     public MoveStatus moveStatus() {
         return coordinator
                 .clusterHandlers()
-                .answer(new CoordinatorMessages.GetCluster())
+                .dispatch(new CoordinatorMessages.GetCluster())
                 .result()
                 .move();
     }
@@ -336,18 +337,18 @@ public final class SimProcess {
     /**
      * Tracks a request in flight from a peer or a client.
      *
-     * @param reset runs instead of the response callback if the process is killed first
+     * @param onReset runs instead of the response callback if the process is killed first
      */
-    <T> void receive(Future<T> work, Consumer<Future<T>> done, Runnable reset) {
-        resets.add(reset);
+    <T> void receive(Future<T> work, Consumer<Future<T>> onResponse, Runnable onReset) {
+        connectionResets.add(onReset);
         work.onComplete(ended -> {
-            if (resets.remove(reset)) {
-                done.accept(work);
+            if (connectionResets.remove(onReset)) {
+                onResponse.accept(work);
             }
         });
     }
 
-    Future<Wire.Reply> answer(Wire.Call call) {
+    Future<Wire.Reply> handlePeerCall(Wire.Call call) {
         return calls.answer(call).map(reply -> SickReply.of(reply, sickness()));
     }
 
@@ -381,11 +382,11 @@ public final class SimProcess {
     }
 
     /** Terminates the process immediately. Callers see a connection reset after a kill, but nothing after a power loss. */
-    void end(boolean callersHear) {
-        loop.end();
-        if (callersHear) {
-            resets.forEach(Runnable::run);
+    void terminate(boolean resetsConnections) {
+        loop.terminate();
+        if (resetsConnections) {
+            connectionResets.forEach(Runnable::run);
         }
-        resets.clear();
+        connectionResets.clear();
     }
 }

@@ -51,13 +51,14 @@ public record SimSettings(
     public static final int HOT_KEYS = 3;
     /** The timeout of a client's request. */
     public static final long TIMEOUT_MILLIS = 2_000;
+
     public static final long MAX_SKEW_MILLIS = 5_000;
     /** Enough bytes for the state files and a snapshot. */
     static final long DISK_RESERVE = 3_000;
 
     static final int BATCH_BYTES = 8_192;
 
-    private static final int PLAIN_CALLS_BESIDE_ROUNDS = 120;
+    private static final int PLAIN_OPERATIONS_IN_PAXOS_RUNS = 120;
     private static final int PORT = 7_000;
 
     private static final int SLOW_THINK_MILLIS = 2_000;
@@ -139,7 +140,7 @@ public record SimSettings(
     }
 
     /** Returns a copy in which at least half of the writes have a TTL. */
-    public SimSettings ending() {
+    public SimSettings expiring() {
         return with(thinkMillis, keepSeconds, oneOf(new Random(operations), List.of(50, 80, 95, 100)));
     }
 
@@ -159,7 +160,7 @@ public record SimSettings(
                 snapshotMillis,
                 peerTimeoutMillis,
                 1,
-                PLAIN_CALLS_BESIDE_ROUNDS,
+                PLAIN_OPERATIONS_IN_PAXOS_RUNS,
                 coldKeys,
                 300 + thinkMillis / 2,
                 keepSeconds,
@@ -283,7 +284,7 @@ public record SimSettings(
     }
 
     /** Estimates the duration of the workload. */
-    public long lengthMillis() {
+    public long durationMillis() {
         long calls = operations / clients;
         return 1_000 + calls * (thinkMillis / 2 + 5);
     }

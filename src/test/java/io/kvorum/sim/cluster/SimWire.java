@@ -22,7 +22,7 @@ import java.util.function.Function;
  * timeout if a message is dropped, a refused connection if the peer is down, and a reset if the peer is killed during the call.
  */
 final class SimWire implements Wire {
-    private static final int PAGES_PER_CUT = 4;
+    private static final int PAGES_PER_DISCONNECT = 4;
 
     private final String from;
     private final SimBuild build;
@@ -32,13 +32,13 @@ final class SimWire implements Wire {
     private final Function<String, SimNode> nodeAt;
     private final WireSpy spy;
     /** The number of responses to transfer requests that had a cursor. */
-    private int laterPages;
+    private int continuationPages;
 
     /** Sees every call that arrives and every reply that is sent. */
     interface WireSpy {
-        void arrived(String to, Call call);
+        void onCallArrived(String to, Call call);
 
-        void replied(String from, Call call, Reply reply);
+        void onReplySent(String from, Call call, Reply reply);
     }
 
     /**
@@ -67,56 +67,57 @@ final class SimWire implements Wire {
 
     @Override
     public Future<Reply> call(Call call) {
-        Promise<Reply> answer = Promise.promise();
-        SimTime.Cancel timeout = time.after(
+        Promise<Reply> response = Promise.promise();
+        SimTime.Timer timeout = time.schedule(
                 TimeUnit.MILLISECONDS.toNanos(call.timeoutMillis()),
-                () -> loop.run(
-                        () -> answer.tryFail(new TimeoutException("no reply within " + call.timeoutMillis() + " ms"))));
-        answer.future().onComplete(done -> timeout.cancel());
+                () -> loop.run(() ->
+                        response.tryFail(new TimeoutException("no reply within " + call.timeoutMillis() + " ms"))));
+        response.future().onComplete(done -> timeout.cancel());
         SimNode node = nodeAt.apply(call.address());
         if (node == null) {
-            loop.later(() -> answer.tryFail(new ConnectException("nobody was ever at " + call.address())));
-            return answer.future();
+            loop.enqueue(() -> response.tryFail(new ConnectException("nobody was ever at " + call.address())));
+            return response.future();
         }
         String to = node.id();
         network.deliverCall(from, to, call, () -> {
             if (!node.isRunning()) {
-                back(to, () -> missNode(answer, new ConnectException("Connection refused")));
+                deliverResponse(to, () -> reportUnreachable(response, new ConnectException("Connection refused")));
                 return;
             }
             if (node.build() == SimBuild.RELEASED
                     && call.path().equals(PeerCalls.BUCKET_DIGESTS.route().path())) {
-                back(
+                deliverResponse(
                         to,
-                        () -> answer.tryFail(
+                        () -> response.tryFail(
                                 new KvorumException(FailureCode.NO_SUCH_ROUTE, "There is no " + call.path())));
                 return;
             }
-            boolean silent = build == SimBuild.RELEASED || node.build() == SimBuild.RELEASED;
-            Call heard = silent ? ReleasedSpeech.of(call) : call;
-            spy.arrived(to, heard);
+            boolean omitsLevel = build == SimBuild.RELEASED || node.build() == SimBuild.RELEASED;
+            Call deliveredCall = omitsLevel ? LevelHeaderFilter.strip(call) : call;
+            spy.onCallArrived(to, deliveredCall);
             node.receive(
-                    heard,
+                    deliveredCall,
                     reply -> {
-                        Reply told = silent ? ReleasedSpeech.of(reply) : reply;
-                        spy.replied(to, heard, told);
-                        back(
+                        Reply deliveredReply = omitsLevel ? LevelHeaderFilter.strip(reply) : reply;
+                        spy.onReplySent(to, deliveredCall, deliveredReply);
+                        deliverResponse(
                                 to,
-                                cuts(call)
-                                        ? () -> answer.tryFail(new IOException("Connection was closed"))
-                                        : () -> answer.tryComplete(told));
+                                injectDisconnect(call)
+                                        ? () -> response.tryFail(new IOException("Connection was closed"))
+                                        : () -> response.tryComplete(deliveredReply));
                     },
-                    () -> back(to, () -> missNode(answer, new IOException("Connection reset by peer"))));
+                    () -> deliverResponse(
+                            to, () -> reportUnreachable(response, new IOException("Connection reset by peer"))));
         });
-        return answer.future();
+        return response.future();
     }
 
     /** Reports a peer that is down. A sidecar's error response hides whether the call was delivered. */
-    private void missNode(Promise<Reply> answer, IOException withoutSidecar) {
+    private void reportUnreachable(Promise<Reply> response, IOException withoutSidecar) {
         if (network.hasSidecars()) {
-            answer.tryComplete(ProxyReply.NO_UPSTREAM);
+            response.tryComplete(ProxyReply.NO_UPSTREAM);
         } else {
-            answer.tryFail(withoutSidecar);
+            response.tryFail(withoutSidecar);
         }
     }
 
@@ -124,13 +125,13 @@ final class SimWire implements Wire {
      * Decides whether to drop the connection instead of delivering a transfer page, because transfers are too short for random faults to
      * hit them often. First pages are spared, so this affects only runs with {@link Tuning#asIfLarge}.
      */
-    private boolean cuts(Call call) {
+    private boolean injectDisconnect(Call call) {
         return call.path().equals(PeerCalls.TRANSFER.route().path())
                 && TransferCodec.decodeRequest(call.body().getBytes()).cursor() != null
-                && ++laterPages % PAGES_PER_CUT == 0;
+                && ++continuationPages % PAGES_PER_DISCONNECT == 0;
     }
 
-    private void back(String to, Runnable arrival) {
-        network.deliver(to, from, () -> loop.run(arrival));
+    private void deliverResponse(String to, Runnable onArrival) {
+        network.deliver(to, from, () -> loop.run(onArrival));
     }
 }

@@ -58,14 +58,14 @@ public record Tuning(
     public static final MemorySettings AMPLE_MEMORY = new MemorySettings(1 << 28, 1 << 24, 0);
 
     /** Thresholds under which a node waits for an unresponsive peer until the call times out. */
-    private static final BusyThresholds PATIENT = new BusyThresholds(
+    private static final BusyThresholds TIMEOUTS_ONLY = new BusyThresholds(
             BusyThresholds.DEFAULT.writes(),
             BusyThresholds.DEFAULT.reads(),
             BusyThresholds.DEFAULT.sections(),
             Integer.MAX_VALUE,
             BusyThresholds.DEFAULT.maxBacklogBytes());
     /** No tuning: nodes have one loop, the memory engine and ample memory. */
-    public static final Tuning NONE = new Tuning(PATIENT, 0, AMPLE_MEMORY, 0, ScanLimits.DEFAULT);
+    public static final Tuning NONE = new Tuning(TIMEOUTS_ONLY, 0, AMPLE_MEMORY, 0, ScanLimits.DEFAULT);
 
     public static final int PAGE_RECORDS = 4;
 
@@ -99,7 +99,7 @@ public record Tuning(
 
     /** Derives a tuning from the seed, with the probabilities given in the class comment. */
     public static Tuning draw(long seed) {
-        Random random = new Random(~seed * Upgrade.SPREAD);
+        Random random = new Random(~seed * Upgrade.SEED_MULTIPLIER);
         BusyThresholds busy = random.nextBoolean()
                 ? new BusyThresholds(
                         random.nextInt(4) == 0 ? 2 : 1, 1 + random.nextInt(2), BusyThresholds.DEFAULT.sections())
@@ -176,24 +176,20 @@ public record Tuning(
 
     /** Returns the node's timers. Under {@link #NONE}, requests do not wait for peers that are starting. */
     NodeTimers timers() {
-        NodeTimers usual = NodeTimers.DEFAULT;
+        NodeTimers base = NodeTimers.DEFAULT;
         return equals(NONE)
                 ? new NodeTimers(
-                        usual.tickMillis(),
-                        usual.farewellMillis(),
-                        0,
-                        usual.warmUpMillis(),
-                        usual.applicationStopMillis())
-                : usual;
+                        base.tickMillis(), base.farewellMillis(), 0, base.warmUpMillis(), base.applicationStopMillis())
+                : base;
     }
 
     /** Whether clients retry writes, and forwarding nodes retry plain ones. */
-    public boolean repeatsWrites() {
+    public boolean retriesWrites() {
         return !equals(NONE);
     }
 
-    KvorumConfig configured(KvorumConfig usual) {
-        return repeatsWrites() ? usual : usual.with(new JsonObject("{\"quorum\":{\"retryWrites\":false}}"));
+    KvorumConfig configured(KvorumConfig base) {
+        return retriesWrites() ? base : base.with(new JsonObject("{\"quorum\":{\"retryWrites\":false}}"));
     }
 
     public boolean hasSmallMemory() {

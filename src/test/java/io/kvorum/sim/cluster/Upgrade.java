@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
  */
 public record Upgrade(List<SimBuild> atFirst, List<Exchange> exchanges) {
     /** Scrambles a seed, because {@link Random} starts with nearly the same output for consecutive seeds. */
-    public static final long SPREAD = 0x9E3779B97F4A7C15L;
+    public static final long SEED_MULTIPLIER = 0x9E3779B97F4A7C15L;
 
     /** A restart of one node with another build. Its string form is part of the trace hash. */
     public record Exchange(long atMillis, int node, SimBuild build) {}
@@ -26,7 +26,7 @@ public record Upgrade(List<SimBuild> atFirst, List<Exchange> exchanges) {
     }
 
     /** Returns a schedule in which all nodes run the current build from the start. */
-    public static Upgrade done(SimSettings settings) {
+    public static Upgrade completed(SimSettings settings) {
         return new Upgrade(Collections.nCopies(settings.nodes() + settings.spare(), SimBuild.TODAY), List.of());
     }
 
@@ -43,34 +43,34 @@ public record Upgrade(List<SimBuild> atFirst, List<Exchange> exchanges) {
     }
 
     /** Derives a schedule from the seed: half stay at level 1, a quarter start upgraded, and a quarter mix builds. */
-    public static Upgrade draw(long seed, SimSettings settings, long lengthMillis) {
-        Random random = new Random(seed * SPREAD);
+    public static Upgrade draw(long seed, SimSettings settings, long durationMillis) {
+        Random random = new Random(seed * SEED_MULTIPLIER);
         int nodes = settings.nodes() + settings.spare();
         return switch (random.nextInt(4)) {
             case 0, 1 -> none(settings);
-            case 2 -> done(settings);
-            default -> mixed(random, nodes, lengthMillis);
+            case 2 -> completed(settings);
+            default -> mixed(random, nodes, durationMillis);
         };
     }
 
     /** Upgrades and downgrades at random for half of the run. In three runs of four, a rolling upgrade follows. */
-    private static Upgrade mixed(Random random, int nodes, long lengthMillis) {
+    private static Upgrade mixed(Random random, int nodes, long durationMillis) {
         List<SimBuild> atFirst =
-                IntStream.range(0, nodes).mapToObj(node -> any(random)).toList();
+                IntStream.range(0, nodes).mapToObj(node -> randomBuild(random)).toList();
         List<Exchange> exchanges = new ArrayList<>();
         for (int i = random.nextInt(2 * nodes); i > 0; i--) {
-            long atMillis = (long) (random.nextDouble() * lengthMillis / 2);
-            exchanges.add(new Exchange(atMillis, random.nextInt(nodes), any(random)));
+            long atMillis = (long) (random.nextDouble() * durationMillis / 2);
+            exchanges.add(new Exchange(atMillis, random.nextInt(nodes), randomBuild(random)));
         }
         if (random.nextInt(4) > 0) {
             for (int node = 0; node < nodes; node++) {
-                exchanges.add(new Exchange(lengthMillis / 2 + node * lengthMillis / 40, node, SimBuild.TODAY));
+                exchanges.add(new Exchange(durationMillis / 2 + node * durationMillis / 40, node, SimBuild.TODAY));
             }
         }
         return new Upgrade(atFirst, exchanges);
     }
 
-    private static SimBuild any(Random random) {
+    private static SimBuild randomBuild(Random random) {
         SimBuild[] builds = SimBuild.values();
         return builds[random.nextInt(builds.length)];
     }

@@ -23,7 +23,7 @@ class WriteOverlapsTest {
     }
 
     @Test
-    void write_that_keeps_the_expiry_is_a_round_except_with_siblings() {
+    void write_that_keeps_the_expiry_counts_as_paxos_except_with_siblings() {
         assertThat(compete(ConflictPolicy.LWW, KEEPS_EXPIRY, RequestOptions.NONE))
                 .isTrue();
         assertThat(compete(ConflictPolicy.SIBLINGS, KEEPS_EXPIRY, RequestOptions.NONE))
@@ -31,7 +31,7 @@ class WriteOverlapsTest {
     }
 
     @Test
-    void neither_plain_writes_nor_a_single_round_excuse_an_unknown_outcome() {
+    void neither_plain_writes_nor_a_single_paxos_write_count_as_contention() {
         assertThat(compete(ConflictPolicy.LWW, RequestOptions.NONE, RequestOptions.NONE))
                 .isFalse();
         assertThat(compete(ConflictPolicy.LWW, KEEPS_EXPIRY)).isFalse();

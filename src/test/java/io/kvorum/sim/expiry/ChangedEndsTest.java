@@ -46,7 +46,8 @@ class ChangedEndsTest {
         private int written;
         /** The number of acknowledged TTL changes. */
         private int changed;
-        private boolean over;
+
+        private boolean isWriterDone;
         /** The failures that clients have seen, in order. They are rethrown outside the simulation's callbacks. */
         private final List<AssertionError> failures = new ArrayList<>();
 
@@ -68,18 +69,18 @@ class ChangedEndsTest {
             }
         }
 
-        private SimNode anyNode() {
+        private SimNode randomNode() {
             return cluster.nodes().get(random.nextInt(settings.nodes()));
         }
 
-        private <A> void ask(BusMessage<A> question, Consumer<Future<A>> answered) {
-            anyNode()
+        private <A> void send(BusMessage<A> message, Consumer<Future<A>> onResponse) {
+            randomNode()
                     .receive(
-                            question,
+                            message,
                             SimSettings.TIMEOUT_MILLIS,
-                            answer -> {
+                            response -> {
                                 try {
-                                    answered.accept(answer);
+                                    onResponse.accept(response);
                                 } catch (RuntimeException | AssertionError e) {
                                     failures.add(new AssertionError(e));
                                 }
@@ -91,88 +92,89 @@ class ChangedEndsTest {
             return cluster.time().nowNanos() + SimSettings.TIMEOUT_MILLIS * 1_000_000;
         }
 
-        private void write(ContextToken seen) {
+        private void write(ContextToken context) {
             if (written == WRITES) {
-                over = true;
+                isWriterDone = true;
                 return;
             }
-            RequestOptions options = RequestOptions.NONE.with(RequestFields.CONTEXT, seen);
+            RequestOptions options = RequestOptions.NONE.with(RequestFields.CONTEXT, context);
             Value next = Value.text(Integer.toString(written + 1));
             WriteRequest request = WriteRequest.put(KEY, next, options, deadline());
-            ask(new CoordinatorMessages.Write(request), answer -> {
-                assertThat(answer.succeeded()).as("%s", answer).isTrue();
+            send(new CoordinatorMessages.Write(request), response -> {
+                assertThat(response.succeeded()).as("%s", response).isTrue();
                 written++;
-                pause(() -> write(ContextToken.of(answer.result().versioned())));
+                scheduleAfterThinkTime(
+                        () -> write(ContextToken.of(response.result().versioned())));
             });
         }
 
         private void changeExpiries() {
             Expiry expiry = random.nextBoolean() ? Expiry.NEVER : Expiry.after(3_600_000);
             RequestOptions options = RequestOptions.NONE.with(RequestFields.TTL, expiry);
-            ask(new CoordinatorMessages.Write(WriteRequest.patch(KEY, options, deadline())), this::endChanged);
+            send(new CoordinatorMessages.Write(WriteRequest.patch(KEY, options, deadline())), this::onExpiryChanged);
         }
 
-        private void endChanged(Future<WriteAnswer> answer) {
-            changed += answer.succeeded() ? 1 : 0;
-            if (!over) {
-                pause(this::changeExpiries);
+        private void onExpiryChanged(Future<WriteAnswer> response) {
+            changed += response.succeeded() ? 1 : 0;
+            if (!isWriterDone) {
+                scheduleAfterThinkTime(this::changeExpiries);
             }
         }
 
-        private void read(Consumer<Versioned> shown) {
+        private void read(Consumer<Versioned> onRead) {
             int before = written;
-            ask(new CoordinatorMessages.Read(new ReadRequest(KEY, RequestOptions.NONE, deadline())), answer -> {
-                assertThat(answer.succeeded()).as("%s", answer).isTrue();
-                Versioned versioned = answer.result().versioned();
+            send(new CoordinatorMessages.Read(new ReadRequest(KEY, RequestOptions.NONE, deadline())), response -> {
+                assertThat(response.succeeded()).as("%s", response).isTrue();
+                Versioned versioned = response.result().versioned();
                 int found = versioned.values().isEmpty()
                         ? 0
                         : Integer.parseInt(versioned.values().get(0).value().asText());
                 assertThat(found).as("read %s", versioned).isGreaterThanOrEqualTo(before);
-                shown.accept(versioned);
+                onRead.accept(versioned);
             });
         }
 
         private void keepReading() {
             read(versioned -> {
-                if (!over) {
-                    pause(this::keepReading);
+                if (!isWriterDone) {
+                    scheduleAfterThinkTime(this::keepReading);
                 }
             });
         }
 
-        private void pause(Runnable next) {
-            cluster.time().after(random.nextInt(20_000_000), next);
+        private void scheduleAfterThinkTime(Runnable next) {
+            cluster.time().schedule(random.nextInt(20_000_000), next);
         }
 
         int run() {
             cluster.nodes().stream().limit(settings.nodes()).forEach(SimNode::start);
             assertThat(cluster.time().runUntil(this::isUp, 60 * SECOND)).isTrue();
             // A node that was called while it was still starting counts as down until the next ping.
-            cluster.time().run(2 * SECOND);
+            cluster.time().advance(2 * SECOND);
             for (SimNode node : cluster.nodes()) {
-                node.clock().skew((long) (random.nextDouble() * SimSettings.MAX_SKEW_MILLIS));
+                node.clock().setOffset((long) (random.nextDouble() * SimSettings.MAX_SKEW_MILLIS));
             }
             write(null);
             changeExpiries();
             changeExpiries();
             keepReading();
-            boolean ended = cluster.time().runUntil(() -> over || !failures.isEmpty(), 600 * SECOND);
-            requireRight();
+            boolean ended = cluster.time().runUntil(() -> isWriterDone || !failures.isEmpty(), 600 * SECOND);
+            rethrowFirstFailure();
             cluster.history().verify();
             assertThat(ended)
                     .as("the writer ended, after %s writes and %s changes", written, changed)
                     .isTrue();
-            cluster.time().run(5 * SECOND);
+            cluster.time().advance(5 * SECOND);
             Versioned[] last = new Versioned[1];
             read(versioned -> last[0] = versioned);
-            cluster.time().run(5 * SECOND);
-            requireRight();
+            cluster.time().advance(5 * SECOND);
+            rethrowFirstFailure();
             assertThat(last[0].values()).hasSize(1);
             cluster.history().verify();
             return changed;
         }
 
-        private void requireRight() {
+        private void rethrowFirstFailure() {
             if (!failures.isEmpty()) {
                 throw failures.get(0);
             }
@@ -187,7 +189,7 @@ class ChangedEndsTest {
 
     @Test
     @Tag("seeds")
-    void a_change_of_the_end_never_brings_an_older_value_back() {
+    void changing_the_expiry_never_resurrects_an_older_value() {
         for (long seed = 1; seed <= Long.getLong("ends.seeds", 2); seed++) {
             int changed;
             try {

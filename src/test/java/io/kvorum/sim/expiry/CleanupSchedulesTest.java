@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class CleanupSchedulesTest {
     /** The latest record of each key, which all its replicas must have in the end. */
     private final Map<String, Record> expected = new HashMap<>();
+
     private LargeStore store;
     private PurgeScript script;
     private SimNode newcomer;
@@ -44,7 +45,7 @@ class CleanupSchedulesTest {
         store.records.forEach(record -> expected.put(record.key(), record));
         List<Record> before = store.replicatedBy(script.a);
         newcomer = script.join();
-        script.pass(2);
+        script.advanceSeconds(2);
         leftovers = before.stream()
                 .filter(record -> !replicas(record).contains(script.a))
                 .toList();
@@ -62,25 +63,25 @@ class CleanupSchedulesTest {
         return script.a.process().storage().keyCount() - keptKeys;
     }
 
-    private void until(BooleanSupplier condition) {
+    private void await(BooleanSupplier condition) {
         assertThat(script.cluster.time().runUntil(condition, 60 * SECOND)).isTrue();
     }
 
     private void write(Record old, List<SimNode> nodes) {
-        Record next = Versions.after(old, "rewriter@" + old.key().hashCode(), store.now(), "new");
+        Record next = Versions.after(old, "rewriter@" + old.key().hashCode(), store.nowMillis(), "new");
         expected.put(next.key(), next);
-        nodes.forEach(node -> store.plant(node, List.of(next)));
+        nodes.forEach(node -> store.inject(node, List.of(next)));
     }
 
     /** The records that a running node holds although it does not replicate them. */
     private List<Record> surplus() {
         return store.records.stream()
                 .filter(record -> script.cluster.running().stream()
-                        .anyMatch(node -> !replicas(record).contains(node) && node.held(record.key()) != null))
+                        .anyMatch(node -> !replicas(record).contains(node) && node.storedRecord(record.key()) != null))
                 .toList();
     }
 
-    private int copies() {
+    private int totalKeyCount() {
         return script.cluster.running().stream()
                 .filter(node -> node.isUp() && !node.process().isReceiving())
                 .mapToInt(node -> node.process().storage().keyCount())
@@ -88,9 +89,9 @@ class CleanupSchedulesTest {
     }
 
     private void awaitCleanup() {
-        script.within(120, "only replicas hold records", () -> copies() == 3 * expected.size());
+        script.awaitWithin(120, "only replicas hold records", () -> totalKeyCount() == 3 * expected.size());
         assertThat(expected.values()).allSatisfy(record -> assertThat(replicas(record))
-                .allSatisfy(node -> assertThat(node.held(record.key())).isEqualTo(record)));
+                .allSatisfy(node -> assertThat(node.storedRecord(record.key())).isEqualTo(record)));
     }
 
     @ParameterizedTest
@@ -110,41 +111,41 @@ class CleanupSchedulesTest {
     @Test
     void record_that_arrives_after_the_comparison_reaches_the_replicas() {
         join(EngineType.DISK, 3);
-        until(() -> leftoverCount() < leftovers.size());
+        await(() -> leftoverCount() < leftovers.size());
 
         Record last = leftovers.stream()
                 .reduce((one, other) -> one.key().compareTo(other.key()) > 0 ? one : other)
                 .orElseThrow();
-        assertThat(script.a.held(last.key())).isEqualTo(last);
+        assertThat(script.a.storedRecord(last.key())).isEqualTo(last);
         write(last, List.of(script.a));
 
         awaitCleanup();
     }
 
     @Test
-    void power_loss_in_the_middle_loses_no_key_and_brings_no_deleted_one_back() {
-        restartInTheMiddle(EngineType.DISK, false);
+    void power_loss_during_cleanup_neither_loses_nor_resurrects_a_key() {
+        restartDuringCleanup(EngineType.DISK, false);
     }
 
     @ParameterizedTest
     @CsvSource({"MEMORY, false", "MEMORY, true", "DISK, true"})
     @Tag("full")
-    void other_restarts_in_the_middle_do_neither(EngineType engine, boolean isClean) {
-        restartInTheMiddle(engine, isClean);
+    void other_restarts_during_cleanup_neither_lose_nor_resurrect_a_key(EngineType engine, boolean isClean) {
+        restartDuringCleanup(engine, isClean);
     }
 
-    private void restartInTheMiddle(EngineType engine, boolean isClean) {
+    private void restartDuringCleanup(EngineType engine, boolean isClean) {
         join(engine, 3);
-        until(() -> leftoverCount() < leftovers.size() / 2);
+        await(() -> leftoverCount() < leftovers.size() / 2);
         String deleted = leftovers.stream()
                 .map(Record::key)
-                .filter(key -> script.a.held(key) == null)
+                .filter(key -> script.a.storedRecord(key) == null)
                 .findFirst()
                 .orElseThrow();
 
         if (isClean) {
             script.a.stop();
-            until(() -> !script.a.isRunning());
+            await(() -> !script.a.isRunning());
         } else {
             script.a.losePower();
         }
@@ -154,10 +155,10 @@ class CleanupSchedulesTest {
         expected.remove(deleted);
 
         awaitCleanup();
-        script.within(180, "the purge", () -> script.isPurged(deleted));
+        script.awaitWithin(180, "the purge", () -> script.isPurged(deleted));
         script.a.losePower();
         script.start(script.a);
-        assertThat(script.copies(deleted)).isEmpty();
+        assertThat(script.storedValues(deleted)).isEmpty();
     }
 
     @Test
@@ -165,17 +166,17 @@ class CleanupSchedulesTest {
         join(EngineType.DISK, 3);
         write(leftovers.get(0), List.of(script.a));
         boolean[] isScanning = new boolean[1];
-        store.drops = (from, call, send) -> {
+        store.dropFilter = (from, call, send) -> {
             isScanning[0] |= from.equals(script.a.id())
                     && call.path().equals("/internal/bucket-digests")
                     && newcomer.id().equals(call.headers().get(InternalHeaders.RECEIVER));
             return false;
         };
-        until(() -> isScanning[0]);
+        await(() -> isScanning[0]);
 
         newcomer.losePower();
-        script.pass(5);
-        assertThat(script.a.held(leftovers.get(0).key())).isNotNull();
+        script.advanceSeconds(5);
+        assertThat(script.a.storedRecord(leftovers.get(0).key())).isNotNull();
         script.start(newcomer);
 
         awaitCleanup();
@@ -186,13 +187,14 @@ class CleanupSchedulesTest {
         join(EngineType.MEMORY, 4);
         SimNode dead = Stream.of(script.b, script.c, script.cluster.nodes().get(3))
                 .filter(node -> surplus().stream()
-                        .anyMatch(record -> !replicas(record).contains(node) && node.held(record.key()) == null))
+                        .anyMatch(
+                                record -> !replicas(record).contains(node) && node.storedRecord(record.key()) == null))
                 .findFirst()
                 .orElseThrow();
         dead.kill();
         List<Record> before = surplus();
 
-        script.pass(25);
+        script.advanceSeconds(25);
 
         assertThat(surplus())
                 .isNotEmpty()
@@ -207,13 +209,13 @@ class CleanupSchedulesTest {
     @Test
     void receiving_replica_is_sent_nothing_and_causes_no_scans() {
         join(EngineType.DISK, 3);
-        script.within(5, "the switch is settled", () -> !newcomer.process().isReceiving());
+        script.awaitWithin(5, "the switch is settled", () -> !newcomer.process().isReceiving());
         newcomer.kill();
         newcomer.wipe();
-        store.drops =
+        store.dropFilter =
                 (from, call, send) -> from.equals(newcomer.id()) && call.path().startsWith("/internal/transfer");
         newcomer.start();
-        script.pass(25);
+        script.advanceSeconds(25);
         Set<String> askedToScan = new HashSet<>();
         script.cluster.onReply((call, reply) -> {
             if (call.path().equals("/internal/bucket-digests") && reply.status() == 200) {
@@ -226,14 +228,14 @@ class CleanupSchedulesTest {
                         .filter(node -> node != newcomer)
                         .toList());
 
-        script.pass(45);
+        script.advanceSeconds(45);
 
         assertThat(leftoverCount()).isEqualTo(leftovers.size());
         assertThat(store.mentions("replicate")).isZero();
         assertThat(askedToScan).isEmpty();
         assertThat(script.cluster.coverage().times("bulk removal")).isZero();
-        store.drops = (from, call, send) -> false;
-        script.within(120, "the cleanup", () -> leftoverCount() == 0);
+        store.dropFilter = (from, call, send) -> false;
+        script.awaitWithin(120, "the cleanup", () -> leftoverCount() == 0);
         awaitCleanup();
     }
 }

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.StorageMessages;
-import io.kvorum.check.Asked;
+import io.kvorum.check.RegisterOperation;
+import io.kvorum.check.RegisterResult;
 import io.kvorum.check.Registers;
-import io.kvorum.check.Told;
 import io.kvorum.cluster.ClockState;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
@@ -50,7 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("medium")
 class ClockSchedulesTest {
     private static final long SECOND = 1_000_000_000L;
-    private static final long HOURS = 7_200_000;
+    private static final long TWO_HOURS_MILLIS = 7_200_000;
     private static final long TTL_MILLIS = 1_800_000;
     private static final String KEY = Registers.PREFIX;
 
@@ -71,58 +71,59 @@ class ClockSchedulesTest {
 
     private void start(SimSettings settings) {
         start(settings, Collections.nCopies(3, SimBuild.TODAY));
-        until(() -> cluster.nodes().stream().allMatch(SimNode::votes));
-        pass(2);
+        await(() -> cluster.nodes().stream().allMatch(SimNode::canVote));
+        advanceSeconds(2);
     }
 
     private void startWithSession() {
         start(SimSettings.ofThreeNodes());
         assertThat(put(a, "session", Expiry.after(TTL_MILLIS)).succeeded()).isTrue();
         assertThat(put(a, "lasting", null).succeeded()).isTrue();
-        assertThat(register(a, Asked.create("lock").lasting(TTL_MILLIS)).isWritten())
+        assertThat(callRegister(a, RegisterOperation.create("lock").lasting(TTL_MILLIS))
+                        .isWritten())
                 .isTrue();
-        pass(1);
+        advanceSeconds(1);
     }
 
-    private void pass(int seconds) {
-        cluster.time().run(seconds * SECOND);
+    private void advanceSeconds(int seconds) {
+        cluster.time().advance(seconds * SECOND);
     }
 
-    private void until(BooleanSupplier condition) {
+    private void await(BooleanSupplier condition) {
         assertThat(cluster.time().runUntil(condition, 60 * SECOND)).isTrue();
     }
 
     private void kill(SimNode node) {
-        node.leaveDown();
+        node.disableAutoRestart();
         node.kill();
     }
 
     private void restart(SimNode node) {
         kill(node);
         node.start();
-        until(node::isUp);
+        await(node::isUp);
     }
 
-    private void cutOff(SimNode node) {
+    private void isolate(SimNode node) {
         for (SimNode other : cluster.nodes()) {
-            cluster.network().link(node.id(), other.id()).cut = other != node;
-            cluster.network().link(other.id(), node.id()).cut = other != node;
+            cluster.network().link(node.id(), other.id()).partitioned = other != node;
+            cluster.network().link(other.id(), node.id()).partitioned = other != node;
         }
     }
 
-    private long now() {
+    private long trueTimeMillis() {
         return new SimClock(cluster.time()).wallMillis();
     }
 
-    private static ClockState state(SimNode node) {
+    private static ClockState clockState(SimNode node) {
         return node.process().clock().state();
     }
 
-    private <A> Future<A> ask(SimNode node, BusMessage<A> question) {
-        List<Future<A>> answer = new ArrayList<>();
-        client.call(node, question, answer::add);
-        until(() -> !answer.isEmpty());
-        return answer.get(0);
+    private <A> Future<A> request(SimNode node, BusMessage<A> message) {
+        List<Future<A>> response = new ArrayList<>();
+        client.call(node, message, response::add);
+        await(() -> !response.isEmpty());
+        return response.get(0);
     }
 
     private Future<WriteAnswer> put(SimNode node, String key, Expiry expiry) {
@@ -130,12 +131,12 @@ class ClockSchedulesTest {
     }
 
     private Future<WriteAnswer> write(SimNode node, String key, Value value, RequestOptions options) {
-        return ask(
+        return request(
                 node, new CoordinatorMessages.Write(Requests.write(key, value, options, client.deadline(), false)));
     }
 
     private Future<ReadAnswer> get(SimNode node, String key, QuorumLevel r) {
-        return ask(node, new CoordinatorMessages.Read(Requests.read(key, r, client.deadline())));
+        return request(node, new CoordinatorMessages.Read(Requests.read(key, r, client.deadline())));
     }
 
     private List<String> values(SimNode node, String key) {
@@ -150,177 +151,182 @@ class ClockSchedulesTest {
     private List<String> keys(SimNode node) {
         List<ListAnswer> page = new ArrayList<>();
         client.list(node, null, 10, page::add);
-        until(() -> !page.isEmpty());
+        await(() -> !page.isEmpty());
         return page.get(0) == null
                 ? null
                 : page.get(0).entries().stream().map(ListEntry::key).toList();
     }
 
-    private Told register(SimNode node, Asked asked) {
-        List<Told> told = new ArrayList<>();
-        new RegisterClient(cluster, new Random(1)).call(node, KEY, asked, !asked.equals(Asked.GET), told::add);
-        until(() -> !told.isEmpty());
-        return told.get(0);
+    private RegisterResult callRegister(SimNode node, RegisterOperation operation) {
+        List<RegisterResult> result = new ArrayList<>();
+        new RegisterClient(cluster, new Random(1))
+                .call(node, KEY, operation, !operation.equals(RegisterOperation.GET), result::add);
+        await(() -> !result.isEmpty());
+        return result.get(0);
     }
 
-    private static void assertRefused(Future<?> answer) {
-        assertThat(answer.cause())
+    private static void assertRefused(Future<?> response) {
+        assertThat(response.cause())
                 .isInstanceOfSatisfying(KvorumException.class, refusal -> assertThat(refusal.code())
                         .isEqualTo(FailureCode.UNAVAILABLE))
                 .hasMessageFindingMatch("its clock may be wrong|has not yet compared its clock");
     }
 
-    private void assertGoesByTheRightTime(SimNode node) {
+    private void assertUsesCorrectTime(SimNode node) {
         WriteAnswer written = put(node, "new", Expiry.after(TTL_MILLIS)).result();
-        assertThat(written.timestamp().millis()).isBetween(now() - 1_000, now() + 1_000);
-        assertThat(written.versioned().last().expiresMillis() - TTL_MILLIS).isBetween(now() - 1_000, now() + 1_000);
-        pass(2);
+        assertThat(written.timestamp().millis()).isBetween(trueTimeMillis() - 1_000, trueTimeMillis() + 1_000);
+        assertThat(written.versioned().last().expiresMillis() - TTL_MILLIS)
+                .isBetween(trueTimeMillis() - 1_000, trueTimeMillis() + 1_000);
+        advanceSeconds(2);
         assertThat(values(node, "session")).hasSize(1);
         assertThat(keys(node)).containsExactlyInAnyOrder("session", "lasting", "new", KEY);
-        assertThat(register(node, Asked.create("thief")).outcome()).isEqualTo(Told.Outcome.CONDITION_FAILED);
-        assertThat(node.state(KEY).promised().millis()).isLessThan(now() + 1_000);
+        assertThat(callRegister(node, RegisterOperation.create("thief")).outcome())
+                .isEqualTo(RegisterResult.Outcome.CONDITION_FAILED);
+        assertThat(node.storedState(KEY).promised().millis()).isLessThan(trueTimeMillis() + 1_000);
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {HOURS, -HOURS})
-    void node_whose_clock_jumps_goes_by_the_others_from_its_next_request_on(long skew) {
+    @ValueSource(longs = {TWO_HOURS_MILLIS, -TWO_HOURS_MILLIS})
+    void node_whose_clock_jumps_uses_the_time_of_its_peers_from_the_next_request(long skew) {
         startWithSession();
 
-        c.clock().skew(skew);
+        c.clock().setOffset(skew);
 
-        assertGoesByTheRightTime(c);
-        assertThat(List.of(state(a), state(b), state(c)))
+        assertUsesCorrectTime(c);
+        assertThat(List.of(clockState(a), clockState(b), clockState(c)))
                 .containsExactly(ClockState.OK, ClockState.OK, ClockState.WRONG);
-        c.clock().skew(0);
-        assertGoesByTheRightTime(c);
-        assertThat(state(c)).isEqualTo(ClockState.OK);
+        c.clock().setOffset(0);
+        assertUsesCorrectTime(c);
+        assertThat(clockState(c)).isEqualTo(ClockState.OK);
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {HOURS, -HOURS})
+    @ValueSource(longs = {TWO_HOURS_MILLIS, -TWO_HOURS_MILLIS})
     void node_that_starts_with_a_wrong_clock_compares_it_before_its_first_request(long skew) {
         startWithSession();
-        c.clock().skew(skew);
+        c.clock().setOffset(skew);
         kill(c);
         c.start();
-        until(c::isUp);
+        await(c::isUp);
 
         // With w=1 the node could acknowledge this before it has contacted any peer.
         Future<WriteAnswer> first =
                 write(c, "new", Value.text("v"), RequestOptions.NONE.with(RequestFields.W, QuorumLevel.ONE));
 
-        assertThat(first.result().timestamp().millis()).isBetween(now() - 1_000, now() + 1_000);
-        assertGoesByTheRightTime(c);
+        assertThat(first.result().timestamp().millis()).isBetween(trueTimeMillis() - 1_000, trueTimeMillis() + 1_000);
+        assertUsesCorrectTime(c);
     }
 
     @Test
-    void node_that_jumps_is_known_to_be_the_wrong_one_of_two() {
+    void of_two_nodes_the_one_whose_clock_jumped_is_identified_as_wrong() {
         startWithSession();
         kill(b);
         restart(a);
         restart(c);
-        pass(3);
+        advanceSeconds(3);
 
-        c.clock().skew(HOURS);
-        pass(2);
+        c.clock().setOffset(TWO_HOURS_MILLIS);
+        advanceSeconds(2);
 
-        assertThat(List.of(state(a), state(c))).containsExactly(ClockState.OK, ClockState.WRONG);
-        assertGoesByTheRightTime(a);
-        assertGoesByTheRightTime(c);
+        assertThat(List.of(clockState(a), clockState(c))).containsExactly(ClockState.OK, ClockState.WRONG);
+        assertUsesCorrectTime(a);
+        assertUsesCorrectTime(c);
     }
 
     @Test
-    void node_that_jumps_while_it_is_cut_off_refuses_what_needs_the_time() {
+    void node_whose_clock_jumps_while_it_is_isolated_refuses_requests_that_need_the_time() {
         startWithSession();
-        cutOff(c);
-        pass(2);
+        isolate(c);
+        advanceSeconds(2);
 
-        c.clock().skew(HOURS);
+        c.clock().setOffset(TWO_HOURS_MILLIS);
 
         assertRefused(get(c, "session", QuorumLevel.ONE));
         assertRefused(put(c, "new", Expiry.after(TTL_MILLIS)));
         assertThat(get(c, "lasting", QuorumLevel.ONE).succeeded()).isTrue();
         cluster.network().healAll();
-        pass(3);
-        assertGoesByTheRightTime(c);
+        advanceSeconds(3);
+        assertUsesCorrectTime(c);
     }
 
     @Test
-    void two_nodes_that_cannot_tell_who_is_wrong_end_no_value() {
+    void two_nodes_that_cannot_tell_whose_clock_is_wrong_expire_no_value() {
         startWithSession();
         kill(b);
         kill(a);
-        c.clock().skew(HOURS);
+        c.clock().setOffset(TWO_HOURS_MILLIS);
         restart(c);
         a.start();
-        pass(5);
+        advanceSeconds(5);
 
-        assertThat(List.of(state(a), state(c))).containsOnly(ClockState.DISPUTED);
+        assertThat(List.of(clockState(a), clockState(c))).containsOnly(ClockState.DISPUTED);
         assertRefused(get(c, "session", null));
         assertRefused(get(c, KEY, QuorumLevel.LINEARIZABLE));
         assertRefused(put(c, "lasting", null));
         assertRefused(put(a, "new", Expiry.after(TTL_MILLIS)));
-        assertRefused(ask(c, new CoordinatorMessages.ListHeld(new KeysRequest("", null, 9, 999), client.deadline())));
+        assertRefused(
+                request(c, new CoordinatorMessages.ListHeld(new KeysRequest("", null, 9, 999), client.deadline())));
         assertThat(keys(c)).isNull();
-        assertThat(register(c, Asked.GET)).isEqualTo(Told.NOTHING);
-        assertThat(c.state(KEY).promised().millis()).isLessThan(now());
+        assertThat(callRegister(c, RegisterOperation.GET)).isEqualTo(RegisterResult.NOTHING);
+        assertThat(c.storedState(KEY).promised().millis()).isLessThan(trueTimeMillis());
         assertThat(put(a, "lasting", null).succeeded()).isTrue();
         assertThat(values(c, "lasting")).hasSize(1);
 
         b.start();
-        pass(5);
-        assertGoesByTheRightTime(c);
+        advanceSeconds(5);
+        assertUsesCorrectTime(c);
     }
 
     @Test
-    void clocks_that_are_all_set_together_are_followed() {
+    void simultaneous_jump_of_all_clocks_is_accepted() {
         startWithSession();
 
-        cluster.nodes().forEach(node -> node.clock().skew(HOURS));
+        cluster.nodes().forEach(node -> node.clock().setOffset(TWO_HOURS_MILLIS));
 
         assertThat(values(a, "session")).isEmpty();
-        assertThat(register(b, Asked.create("next")).isWritten()).isTrue();
-        pass(30);
+        assertThat(callRegister(b, RegisterOperation.create("next")).isWritten())
+                .isTrue();
+        advanceSeconds(30);
         assertThat(cluster.nodes()).allSatisfy(node -> {
-            assertThat(state(node)).isEqualTo(ClockState.OK);
-            assertThat(node.held("session")).isNull();
+            assertThat(clockState(node)).isEqualTo(ClockState.OK);
+            assertThat(node.storedRecord("session")).isNull();
         });
     }
 
     @Test
     void node_with_a_wrong_clock_removes_nothing_until_it_is_right() {
         start(SimSettings.ofThreeNodes().purging());
-        c.clock().skew(HOURS);
+        c.clock().setOffset(TWO_HOURS_MILLIS);
         put(a, "ended", Expiry.after(1_000));
         write(a, "deleted", null, RequestOptions.NONE);
 
-        pass(2 * SimSettings.SHORT_KEEP_SECONDS);
+        advanceSeconds(2 * SimSettings.SHORT_KEEP_SECONDS);
 
-        assertThat(a.held("ended")).isNull();
-        assertThat(c.held("ended")).isNotNull();
-        assertThat(c.held("deleted")).isNotNull();
-        c.clock().skew(0);
-        until(() -> c.held("ended") == null && c.held("deleted") == null);
+        assertThat(a.storedRecord("ended")).isNull();
+        assertThat(c.storedRecord("ended")).isNotNull();
+        assertThat(c.storedRecord("deleted")).isNotNull();
+        c.clock().setOffset(0);
+        await(() -> c.storedRecord("ended") == null && c.storedRecord("deleted") == null);
     }
 
     @Test
     void node_with_a_wrong_clock_keeps_its_hints() {
         start(SimSettings.ofThreeNodes().purging());
         kill(b);
-        c.clock().skew(HOURS);
+        c.clock().setOffset(TWO_HOURS_MILLIS);
         put(c, "ended", Expiry.after(1_000));
 
-        pass(20);
+        advanceSeconds(20);
 
         assertThat(c.process().coordinator().repair().hintedHandoff().waiting(b.id()))
                 .isOne();
-        c.clock().skew(0);
-        until(() -> c.process().coordinator().repair().hintedHandoff().waiting(b.id()) == 0);
+        c.clock().setOffset(0);
+        await(() -> c.process().coordinator().repair().hintedHandoff().waiting(b.id()) == 0);
     }
 
     /** Stores a record directly on one node, as an older release with a wrong clock might have left it. */
-    private void leaveAt(SimNode node, String key, Versioned state) {
-        assertThat(ask(node, new StorageMessages.Receive(List.of(Record.of(key, state))))
+    private void injectRecord(SimNode node, String key, Versioned state) {
+        assertThat(request(node, new StorageMessages.Receive(List.of(Record.of(key, state))))
                         .succeeded())
                 .isTrue();
     }
@@ -328,23 +334,27 @@ class ClockSchedulesTest {
     @Test
     void promise_from_the_future_stops_no_round_that_needs_its_replica() {
         start(SimSettings.ofThreeNodes());
-        leaveAt(c, KEY, Versioned.empty().promising(HybridTimestamp.ofMillis(now() + HOURS)));
+        injectRecord(
+                c, KEY, Versioned.empty().promising(HybridTimestamp.ofMillis(trueTimeMillis() + TWO_HOURS_MILLIS)));
         kill(a);
 
-        Told created = register(b, Asked.create("first").lasting(5_000));
+        RegisterResult created =
+                callRegister(b, RegisterOperation.create("first").lasting(5_000));
 
         assertThat(created.isWritten()).isTrue();
-        assertThat(register(c, Asked.create("second")).outcome()).isEqualTo(Told.Outcome.CONDITION_FAILED);
-        pass(6);
-        assertThat(register(c, Asked.create("third")).isWritten()).isTrue();
-        assertThat(put(b, "other", null).result().timestamp().millis()).isLessThan(now() + 1_000);
+        assertThat(callRegister(c, RegisterOperation.create("second")).outcome())
+                .isEqualTo(RegisterResult.Outcome.CONDITION_FAILED);
+        advanceSeconds(6);
+        assertThat(callRegister(c, RegisterOperation.create("third")).isWritten())
+                .isTrue();
+        assertThat(put(b, "other", null).result().timestamp().millis()).isLessThan(trueTimeMillis() + 1_000);
     }
 
     @Test
     void value_from_the_future_can_be_replaced_through_every_node() {
         start(SimSettings.ofThreeNodes());
-        HybridTimestamp future = HybridTimestamp.ofMillis(now() + HOURS);
-        leaveAt(
+        HybridTimestamp future = HybridTimestamp.ofMillis(trueTimeMillis() + TWO_HOURS_MILLIS);
+        injectRecord(
                 c,
                 "k",
                 Versioned.empty().write(new Dot("old", 1), future, null, Value.text("old"), ConflictPolicy.LWW));
@@ -352,20 +362,20 @@ class ClockSchedulesTest {
         for (SimNode node : List.of(c, a, b)) {
             assertThat(put(node, "k", null).succeeded()).isTrue();
             assertThat(values(c, "k")).containsExactly("of " + node.id());
-            assertThat(put(node, "other", null).result().timestamp().millis()).isLessThan(now() + 1_000);
+            assertThat(put(node, "other", null).result().timestamp().millis()).isLessThan(trueTimeMillis() + 1_000);
         }
     }
 
     @Test
-    void released_node_tells_no_clock_and_its_timestamps_from_the_future_are_refused() {
+    void old_release_reports_no_clock_and_its_timestamps_from_the_future_are_refused() {
         start(SimSettings.ofThreeNodes(), List.of(SimBuild.TODAY, SimBuild.HELD, SimBuild.RELEASED));
-        pass(5);
+        advanceSeconds(5);
 
-        c.clock().skew(HOURS);
-        pass(2);
+        c.clock().setOffset(TWO_HOURS_MILLIS);
+        advanceSeconds(2);
 
-        assertThat(List.of(state(a), state(b))).containsOnly(ClockState.OK);
+        assertThat(List.of(clockState(a), clockState(b))).containsOnly(ClockState.OK);
         assertThat(put(c, "k", null).failed()).isTrue();
-        assertThat(a.held("k")).isNull();
+        assertThat(a.storedRecord("k")).isNull();
     }
 }

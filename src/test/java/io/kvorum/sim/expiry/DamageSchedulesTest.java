@@ -6,7 +6,7 @@ import io.kvorum.request.RequestOptions;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.Tuning;
 import io.kvorum.storage.EngineType;
-import io.kvorum.testing.Rot;
+import io.kvorum.testing.FileCorruption;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +24,7 @@ class DamageSchedulesTest {
 
     @ParameterizedTest
     @EnumSource(EngineType.class)
-    void all_nodes_outlast_a_power_cut_after_their_files_were_damaged_under_them(EngineType engine) {
+    void all_nodes_survive_a_power_loss_after_their_files_were_corrupted_while_running(EngineType engine) {
         script = new PurgeScript(
                 engine,
                 Tuning.AMPLE_MEMORY,
@@ -33,20 +33,20 @@ class DamageSchedulesTest {
                 "{}",
                 cluster -> cluster.tune(cluster.tuning().withScrub()));
         Random random = new Random(1);
-        for (Rot rot : Rot.values()) {
+        for (FileCorruption rot : FileCorruption.values()) {
             script.write(rot.name(), "held", PurgeScript.IF_ABSENT);
-            script.pass(1);
+            script.advanceSeconds(1);
             for (SimNode node : script.cluster.nodes()) {
                 node.disk().list().stream()
                         .filter(name -> name.endsWith("json") && random.nextBoolean())
-                        .forEach(name -> rot.strike(node.disk(), name));
+                        .forEach(name -> rot.inject(node.disk(), name));
             }
-            script.pass(11);
+            script.advanceSeconds(11);
 
             script.cluster.nodes().forEach(SimNode::losePower);
             script.startAll();
 
-            assertThat(script.copies(rot.name())).hasSize(3);
+            assertThat(script.storedValues(rot.name())).hasSize(3);
         }
         script.cluster.coverage().requireAll("scrub found damage", "scrub completed");
         assertThat(script.cluster.coverage().times("found to lack data")).isZero();
@@ -57,19 +57,19 @@ class DamageSchedulesTest {
         script = new PurgeScript(engine, "{'conflicts':'" + policy + "'}");
         script.write("used", "voucher", options);
         script.put("kept", "v");
-        script.pass(1);
+        script.advanceSeconds(1);
         script.b.stop();
-        script.pass(2);
+        script.advanceSeconds(2);
         script.startAll();
-        Map<String, byte[]> before = script.b.backup();
+        Map<String, byte[]> before = script.b.copyFiles();
         // The tombstone stays in the log.
-        script.b.disk().refuseToOpen(name -> name.startsWith("snapshot"));
+        script.b.disk().failOpensOf(name -> name.startsWith("snapshot"));
         script.delete("used");
-        script.pass(1);
+        script.advanceSeconds(1);
         script.put("later", "v");
-        script.within(90, "the purge", () -> script.isPurged("used"));
+        script.awaitWithin(90, "the purge", () -> script.isPurged("used"));
         script.b.kill();
-        Map<String, byte[]> files = script.b.backup();
+        Map<String, byte[]> files = script.b.copyFiles();
         // As if the table had not been flushed since.
         files.computeIfPresent("table-1", (name, flushed) -> before.get(name));
         files.replaceAll((name, content) -> name.startsWith("wal-")
@@ -77,7 +77,7 @@ class DamageSchedulesTest {
                         .replace("used", "usef")
                         .getBytes(StandardCharsets.UTF_8)
                 : content);
-        script.b.damage(files);
+        script.b.replaceFiles(files);
     }
 
     @ParameterizedTest
@@ -95,8 +95,8 @@ class DamageSchedulesTest {
         losePurgedTombstone(EngineType.MEMORY, "lww", RequestOptions.NONE);
         List.of(script.a, script.c).forEach(SimNode::stop);
         script.b.start();
-        script.pass(10);
-        assertThat(script.copies("used")).containsExactly("voucher");
+        script.advanceSeconds(10);
+        assertThat(script.storedValues("used")).containsExactly("voucher");
 
         script.b.losePower();
         script.startAll();
@@ -105,14 +105,14 @@ class DamageSchedulesTest {
     }
 
     private void assertRecovered() {
-        script.pass(15);
-        assertThat(script.copies("used")).isEmpty();
-        assertThat(script.copies("kept")).hasSize(3);
-        assertThat(script.copies("later")).hasSize(3);
+        script.advanceSeconds(15);
+        assertThat(script.storedValues("used")).isEmpty();
+        assertThat(script.storedValues("kept")).hasSize(3);
+        assertThat(script.storedValues("later")).hasSize(3);
     }
 
     @Test
-    void salvage_of_the_only_copy_yields_what_is_readable() {
+    void salvage_of_the_only_copy_recovers_what_is_readable() {
         losePurgedTombstone(EngineType.MEMORY, "lww", RequestOptions.NONE);
         for (SimNode node : List.of(script.a, script.c)) {
             node.kill();
@@ -120,10 +120,10 @@ class DamageSchedulesTest {
         }
 
         script.b.start();
-        script.pass(5);
+        script.advanceSeconds(5);
         script.startAll();
 
-        assertThat(script.copies("kept")).hasSize(3);
-        assertThat(script.copies("later")).hasSize(3);
+        assertThat(script.storedValues("kept")).hasSize(3);
+        assertThat(script.storedValues("later")).hasSize(3);
     }
 }

@@ -38,11 +38,11 @@ class DeadMemberSchedulesTest {
 
     private PurgeScript script;
     /** Node 6, which most tests kill at some point. */
-    private SimNode dead;
+    private SimNode victim;
 
-    private void found(String settings) {
+    private void bootstrap(String settings) {
         script = new PurgeScript(EngineType.MEMORY, Tuning.AMPLE_MEMORY, 6, 2, settings);
-        dead = script.cluster.node("node6");
+        victim = script.cluster.node("node6");
         script.awaitCleanupReports();
     }
 
@@ -59,10 +59,10 @@ class DeadMemberSchedulesTest {
         return layout().ring().placement().ring(0, members).replicas(key).nodes();
     }
 
-    private static String key(String prefix, Predicate<String> fits) {
+    private static String findKey(String prefix, Predicate<String> condition) {
         return IntStream.range(0, 10_000)
                 .mapToObj(i -> prefix + i)
-                .filter(fits)
+                .filter(condition)
                 .findFirst()
                 .orElseThrow();
     }
@@ -73,57 +73,57 @@ class DeadMemberSchedulesTest {
 
     /** A key that the node replicates now, and loses to {@link #NEWCOMER}. */
     private String keyLostBy(SimNode node) {
-        return key(
+        return findKey(
                 "lost", key -> replicates(node, key) && !replicasAfterJoin(key).contains(node.id()));
     }
 
     private String unrelatedKey(String prefix) {
-        return key(prefix, key -> replicates(script.a, key) && !replicates(dead, key));
+        return findKey(prefix, key -> replicates(script.a, key) && !replicates(victim, key));
     }
 
     private boolean isPurgedByReplicas(String key) {
         return layout().replicas(key).stream()
-                .allMatch(id -> script.cluster.node(id).held(key) == null);
+                .allMatch(id -> script.cluster.node(id).storedRecord(key) == null);
     }
 
     private void purge(String key) {
         script.delete(key);
-        script.within(150, "the purge of " + key, () -> isPurgedByReplicas(key));
+        script.awaitWithin(150, "the purge of " + key, () -> isPurgedByReplicas(key));
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void dead_member_holds_back_only_its_own_keys_although_all_others_restart(boolean reserved) {
-        found("{}");
-        String own = key("own", key -> replicates(script.a, key) && replicates(dead, key));
+        bootstrap("{}");
+        String own = findKey("own", key -> replicates(script.a, key) && replicates(victim, key));
         String other = unrelatedKey("other");
         for (String key : List.of(own, other)) {
             script.write(key, "v", reserved ? PurgeScript.IF_ABSENT : RequestOptions.NONE);
         }
-        script.pass(1);
-        dead.kill();
+        script.advanceSeconds(1);
+        victim.kill();
         List<SimNode> survivors = script.cluster.running();
         survivors.forEach(SimNode::losePower);
         script.start(survivors.toArray(SimNode[]::new));
 
         script.delete(own);
         purge(other);
-        script.pass(30);
+        script.advanceSeconds(30);
 
-        Record tombstone = script.a.held(own);
+        Record tombstone = script.a.storedRecord(own);
         assertThat(script.a.process().coordinator().purges().heldBackBytes()).isEqualTo(tombstone.line().length);
-        script.start(dead);
-        script.within(90, "the purge of the rest", () -> script.isPurged(own));
-        script.pass(30);
+        script.start(victim);
+        script.awaitWithin(90, "the purge of the rest", () -> script.isPurged(own));
+        script.advanceSeconds(30);
         assertThat(script.a.process().coordinator().purges().heldBackBytes()).isZero();
     }
 
     @Test
-    void full_node_purges_early_beside_a_dead_member() {
-        found("{'tombstones':{'keepSeconds':864000}}");
-        dead.kill();
+    void full_node_purges_early_while_a_member_is_dead() {
+        bootstrap("{'tombstones':{'keepSeconds':864000}}");
+        victim.kill();
         script.a.stop();
-        script.pass(2);
+        script.advanceSeconds(2);
         script.a.limitMemory(new MemorySettings(20_000, 1 << 20, 0, 0, 2_048));
         script.start(script.a);
         List<String> keys = IntStream.range(0, 60)
@@ -132,77 +132,77 @@ class DeadMemberSchedulesTest {
 
         keys.forEach(key -> script.tryWrite(script.a, key, null, RequestOptions.NONE));
 
-        assertThat(script.a.held(keys.get(0))).isNotNull();
-        script.within(60, "the early purge", () -> script.isPurged(keys.get(0)));
+        assertThat(script.a.storedRecord(keys.get(0))).isNotNull();
+        script.awaitWithin(60, "the early purge", () -> script.isPurged(keys.get(0)));
     }
 
     @Test
     void every_member_is_needed_below_level_7() {
         script = new PurgeScript(EngineType.MEMORY, Tuning.AMPLE_MEMORY, 6, 0, "{'cluster':{'maxLevel':6}}");
-        dead = script.cluster.node("node6");
-        script.pass(25);
+        victim = script.cluster.node("node6");
+        script.advanceSeconds(25);
         String key = unrelatedKey("key");
         script.write(key, "v", PurgeScript.IF_ABSENT);
-        dead.kill();
+        victim.kill();
         script.delete(key);
 
-        script.pass(45);
+        script.advanceSeconds(45);
 
         assertThat(script.isPurged(key)).isFalse();
-        assertThat(script.a.backup()).doesNotContainKey("cleanup.json");
+        assertThat(script.a.copyFiles()).doesNotContainKey("cleanup.json");
     }
 
     @Test
     void former_replica_that_died_before_its_cleanup_holds_back_the_keys_that_it_lost() {
-        found("{}");
-        String lost = keyLostBy(dead);
+        bootstrap("{}");
+        String lost = keyLostBy(victim);
         String other = unrelatedKey("other");
         script.put(lost, "v");
         script.join();
         script.start();
-        assertThat(dead.held(lost)).isNotNull();
-        dead.kill();
+        assertThat(victim.storedRecord(lost)).isNotNull();
+        victim.kill();
         script.delete(lost);
 
         purge(other);
-        script.pass(20);
-        script.start(dead);
-        script.pass(30);
+        script.advanceSeconds(20);
+        script.start(victim);
+        script.advanceSeconds(30);
 
-        assertThat(script.copies(lost)).isEmpty();
+        assertThat(script.storedValues(lost)).isEmpty();
     }
 
     @Test
     void former_replica_that_has_cleaned_up_holds_nothing_back_and_a_crash_restores_nothing() {
-        found("{}");
-        String lost = keyLostBy(dead);
+        bootstrap("{}");
+        String lost = keyLostBy(victim);
         script.put(lost, "v");
-        script.pass(6);
+        script.advanceSeconds(6);
         script.join();
         script.awaitCleanupReports();
-        dead.losePower();
+        victim.losePower();
 
         purge(lost);
-        script.start(dead);
-        script.pass(30);
+        script.start(victim);
+        script.advanceSeconds(30);
 
-        assertThat(script.copies(lost)).isEmpty();
+        assertThat(script.storedValues(lost)).isEmpty();
     }
 
     @Test
     void former_replica_is_asked_until_a_snapshot_covers_its_cleanup() {
-        found("{}");
-        String lost = keyLostBy(dead);
+        bootstrap("{}");
+        String lost = keyLostBy(victim);
         script.put(lost, "v");
-        script.pass(6);
-        dead.disk().failSyncsOf(name -> name.startsWith("snapshot"));
+        script.advanceSeconds(6);
+        victim.disk().failSyncsOf(name -> name.startsWith("snapshot"));
         script.join();
 
-        script.pass(100);
+        script.advanceSeconds(100);
 
-        assertThat(dead.held(lost)).isNull();
+        assertThat(victim.storedRecord(lost)).isNull();
         assertThat(script.a.process().coordinator().formerReplicas().holders().of(lost))
-                .contains(dead.id());
+                .contains(victim.id());
     }
 
     private void restartKeepingTombstonesForever(SimNode node) {
@@ -213,13 +213,13 @@ class DeadMemberSchedulesTest {
 
     @Test
     void member_that_keeps_tombstones_forever_stops_the_purge_of_other_keys_too() {
-        found("{}");
-        restartKeepingTombstonesForever(dead);
+        bootstrap("{}");
+        restartKeepingTombstonesForever(victim);
         String key = unrelatedKey("key");
         script.write(key, "v", PurgeScript.IF_ABSENT);
         script.delete(key);
 
-        script.pass(60);
+        script.advanceSeconds(60);
 
         assertThat(script.isPurged(key)).isFalse();
     }
@@ -227,26 +227,26 @@ class DeadMemberSchedulesTest {
     @ParameterizedTest
     @ValueSource(strings = {"disk", "join", "leave"})
     void locks_are_purged_although_the_voter_list_cannot_settle(String change) {
-        found("{'tombstones':{'keepSeconds':864000}}");
-        dead.kill();
-        script.pass(5);
+        bootstrap("{'tombstones':{'keepSeconds':864000}}");
+        victim.kill();
+        script.advanceSeconds(5);
         SimNode other = script.b;
-        Layout founded = layout();
+        Layout initial = layout();
         switch (change) {
             case "disk" -> {
                 other.kill();
                 other.wipe();
                 other.start();
             }
-            case "join" -> script.ask(script.a, new CoordinatorMessages.Join(startNewcomer()));
-            default -> script.ask(script.a, new CoordinatorMessages.Leave(other.id(), true));
+            case "join" -> script.request(script.a, new CoordinatorMessages.Join(startNewcomer()));
+            default -> script.request(script.a, new CoordinatorMessages.Leave(other.id(), true));
         }
-        script.pass(30);
-        String lock = key(
+        script.advanceSeconds(30);
+        String lock = findKey(
                 "lock",
-                key -> founded.replicas(key).contains(script.a.id())
-                        && !founded.replicas(key).contains(dead.id())
-                        && founded.replicas(key).contains(other.id()) == change.equals("disk"));
+                key -> initial.replicas(key).contains(script.a.id())
+                        && !initial.replicas(key).contains(victim.id())
+                        && initial.replicas(key).contains(other.id()) == change.equals("disk"));
         script.write(lock, "v", PurgeScript.IF_ABSENT);
 
         purge(lock);
@@ -259,54 +259,54 @@ class DeadMemberSchedulesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void late_copy_finds_no_place_on_a_former_replica(boolean keepsForever) {
-        found("{'tombstones':{'keepSeconds':864000}}");
-        String lost = keyLostBy(dead);
+    void former_replica_does_not_store_a_late_hint(boolean keepsForever) {
+        bootstrap("{'tombstones':{'keepSeconds':864000}}");
+        String lost = keyLostBy(victim);
         script.put(lost, "v");
-        script.pass(1);
-        Record late = dead.held(lost);
+        script.advanceSeconds(1);
+        Record late = victim.storedRecord(lost);
         script.join();
         script.awaitCleanupReports();
         if (keepsForever) {
-            restartKeepingTombstonesForever(dead);
+            restartKeepingTombstonesForever(victim);
         }
 
-        script.a.process().coordinator().repair().hintedHandoff().add(dead.id(), late);
-        script.pass(5);
+        script.a.process().coordinator().repair().hintedHandoff().add(victim.id(), late);
+        script.advanceSeconds(5);
 
-        assertThat(script.a.process().coordinator().repair().hintedHandoff().waiting(dead.id()))
+        assertThat(script.a.process().coordinator().repair().hintedHandoff().waiting(victim.id()))
                 .isZero();
-        assertThat(dead.held(lost)).isNull();
+        assertThat(victim.storedRecord(lost)).isNull();
     }
 
     @Test
     void former_replica_with_a_hint_is_still_asked() {
-        found("{'tombstones':{'keepSeconds':864000}}");
-        String lost = keyLostBy(dead);
+        bootstrap("{'tombstones':{'keepSeconds':864000}}");
+        String lost = keyLostBy(victim);
         script.put(lost, "v");
-        script.pass(1);
-        Record hint = dead.held(lost);
+        script.advanceSeconds(1);
+        Record hint = victim.storedRecord(lost);
         SimNode target = script.join();
         script.start();
         script.cluster
                 .network()
-                .holdBy((from, call, send) -> from.equals(dead.id())
+                .setInterceptor((from, call, send) -> from.equals(victim.id())
                         && call.path().equals("/internal/replicate")
                         && call.address().startsWith(target.id()));
-        dead.process().coordinator().repair().hintedHandoff().add(target.id(), hint);
+        victim.process().coordinator().repair().hintedHandoff().add(target.id(), hint);
 
-        script.pass(100);
+        script.advanceSeconds(100);
 
-        assertThat(dead.held(lost)).isNull();
+        assertThat(victim.storedRecord(lost)).isNull();
         assertThat(script.a.process().coordinator().formerReplicas().holders().of(lost))
-                .contains(dead.id());
-        script.cluster.network().holdBy((from, call, send) -> false);
+                .contains(victim.id());
+        script.cluster.network().setInterceptor((from, call, send) -> false);
         script.awaitCleanupReports();
     }
 
     @Test
     void frozen_coordinator_repairs_nothing_after_the_purge() {
-        found("{}");
+        bootstrap("{}");
         String key = unrelatedKey("key");
         SimNode stale = layout().replicas(key).stream()
                 .map(script.cluster::node)
@@ -320,115 +320,118 @@ class DeadMemberSchedulesTest {
         // One replica misses the write. The repair begins when the read's call to another times out.
         script.cluster
                 .network()
-                .holdBy((from, call, send) -> call.address().startsWith(stale.id())
+                .setInterceptor((from, call, send) -> call.address().startsWith(stale.id())
                         ? call.path().equals("/internal/replicate")
                         : call.address().startsWith(late) && call.path().equals("/internal/fetch"));
         script.put(key, "v");
-        Future<ReadAnswer> read = dead.process()
+        Future<ReadAnswer> read = victim.process()
                 .request(
                         new CoordinatorMessages.Read(new ReadRequest(
                                 key, RequestOptions.NONE, script.cluster.time().nowNanos() + 2 * PurgeScript.SECOND)),
                         SimSettings.TIMEOUT_MILLIS);
         script.cluster.time().runUntil(read::isComplete, PurgeScript.SECOND);
-        script.cluster.time().run(PurgeScript.SECOND / 50);
-        assertThat(stale.held(key)).isNull();
-        dead.pause();
-        script.cluster.network().holdBy((from, call, send) -> false);
+        script.cluster.time().advance(PurgeScript.SECOND / 50);
+        assertThat(stale.storedRecord(key)).isNull();
+        victim.pause();
+        script.cluster.network().setInterceptor((from, call, send) -> false);
 
         purge(key);
-        dead.resume();
-        script.pass(5);
+        victim.resume();
+        script.advanceSeconds(5);
 
-        assertThat(script.copies(key)).isEmpty();
+        assertThat(script.storedValues(key)).isEmpty();
     }
 
     @Test
     void new_replica_inherits_the_promise_floor() {
-        found("{}");
-        String lock = keyLostBy(dead);
+        bootstrap("{}");
+        String lock = keyLostBy(victim);
         script.write(lock, "v", PurgeScript.IF_ABSENT);
-        script.pass(1);
-        Record late = dead.held(lock);
+        script.advanceSeconds(1);
+        Record late = victim.storedRecord(lock);
         purge(lock);
         SimNode newcomer = script.join();
         script.start();
 
-        script.ask(newcomer, new StorageMessages.Merge(List.of(late)));
+        script.request(newcomer, new StorageMessages.Merge(List.of(late)));
 
-        assertThat(script.copies(lock)).isEmpty();
+        assertThat(script.storedValues(lock)).isEmpty();
     }
 
     @Test
     void hint_of_a_purged_lock_does_not_reach_a_former_replica_that_regains_the_key() {
-        found("{'tombstones':{'keepSeconds':864000}}");
-        String lock = key(
+        bootstrap("{'tombstones':{'keepSeconds':864000}}");
+        String lock = findKey(
                 "lock",
-                key -> replicates(dead, key)
-                        && !replicasAfterJoin(key).contains(dead.id())
+                key -> replicates(victim, key)
+                        && !replicasAfterJoin(key).contains(victim.id())
                         && replicasAfterJoin(key).contains(script.a.id()));
         script.write(lock, "v", PurgeScript.IF_ABSENT);
-        script.pass(1);
-        Record hint = dead.held(lock);
+        script.advanceSeconds(1);
+        Record hint = victim.storedRecord(lock);
         script.join();
         script.awaitCleanupReports();
         script.cluster
                 .network()
-                .holdBy((from, call, send) -> call.path().equals("/internal/replicate")
-                        && call.address().startsWith(dead.id()));
-        script.a.process().coordinator().repair().hintedHandoff().add(dead.id(), hint);
+                .setInterceptor((from, call, send) -> call.path().equals("/internal/replicate")
+                        && call.address().startsWith(victim.id()));
+        script.a.process().coordinator().repair().hintedHandoff().add(victim.id(), hint);
         purge(lock);
 
         // The former replica receives no ranges, and the node with the hint does not learn of the departure.
         script.cluster
                 .network()
-                .holdBy((from, call, send) ->
+                .setInterceptor((from, call, send) ->
                         !List.of("/internal/ping", "/internal/replicate").contains(call.path())
-                                || (from.equals(dead.id()) && call.address().startsWith(script.a.id())));
-        script.ask(dead, new CoordinatorMessages.Learn(dead.process().topology().leave(NEWCOMER)));
-        script.pass(30);
+                                || (from.equals(victim.id()) && call.address().startsWith(script.a.id())));
+        script.request(
+                victim,
+                new CoordinatorMessages.Learn(victim.process().topology().leave(NEWCOMER)));
+        script.advanceSeconds(30);
 
-        assertThat(dead.process().replicasOf(lock)).contains(dead.id());
-        assertThat(script.copies(lock)).isEmpty();
+        assertThat(victim.process().replicasOf(lock)).contains(victim.id());
+        assertThat(script.storedValues(lock)).isEmpty();
     }
 
     @Test
     void member_that_gained_keys_is_asked_although_a_change_of_address_has_undone_the_departure() {
-        found("{}");
+        bootstrap("{}");
         SimNode leaver = script.b;
-        Topology founded = script.a.process().topology();
+        Topology initial = script.a.process().topology();
         Ring shrunken =
-                layout().ring().placement().ring(0, founded.leave(leaver.id()).ringMembers());
-        String gained = key(
+                layout().ring().placement().ring(0, initial.leave(leaver.id()).ringMembers());
+        String gained = findKey(
                 "gained",
-                key -> !replicates(dead, key) && shrunken.replicas(key).nodes().contains(dead.id()));
+                key -> !replicates(victim, key)
+                        && shrunken.replicas(key).nodes().contains(victim.id()));
         SimNode unaware = script.c;
         unaware.kill();
         leaver.kill();
-        script.ask(script.a, new CoordinatorMessages.Leave(leaver.id(), true));
-        script.pass(5);
-        assertThat(replicates(dead, gained)).isTrue();
-        dead.kill();
-        Member member = founded.find(leaver.id()).orElseThrow();
-        Topology moved = founded.move(new Member(member.id(), "elsewhere:1")).move(member);
+        script.request(script.a, new CoordinatorMessages.Leave(leaver.id(), true));
+        script.advanceSeconds(5);
+        assertThat(replicates(victim, gained)).isTrue();
+        victim.kill();
+        Member member = initial.find(leaver.id()).orElseThrow();
+        Topology moved = initial.move(new Member(member.id(), "elsewhere:1")).move(member);
 
-        script.ask(script.a, new CoordinatorMessages.Learn(moved));
-        script.pass(5);
+        script.request(script.a, new CoordinatorMessages.Learn(moved));
+        script.advanceSeconds(5);
         unaware.start();
-        script.pass(10);
+        script.advanceSeconds(10);
 
         assertThat(unaware.process().topology().isMember(leaver.id())).isTrue();
         assertThat(unaware.process().coordinator().formerReplicas().holders().of(gained))
-                .contains(dead.id());
+                .contains(victim.id());
     }
 
     @Test
     void member_that_missed_the_purge_cannot_vouch_for_old_files() {
-        found("{}");
+        bootstrap("{}");
         String key = unrelatedKey("key");
         script.put(key, "v");
-        script.pass(1);
-        dead.kill();
-        Map<String, byte[]> files = script.a.backup();
+        script.advanceSeconds(1);
+        victim.kill();
+        Map<String, byte[]> files = script.a.copyFiles();
         purge(key);
         script.a.kill();
         script.a.restore(files, false);
@@ -436,54 +439,54 @@ class DeadMemberSchedulesTest {
         witnesses.forEach(SimNode::losePower);
 
         script.a.start();
-        dead.start();
-        script.pass(5);
+        victim.start();
+        script.advanceSeconds(5);
 
         assertThat(script.a.process().coordinator().members().readGate().refusal(key))
                 .as("the refusal to serve its old files")
                 .isPresent();
         script.start(witnesses.toArray(SimNode[]::new));
-        script.pass(15);
-        assertThat(script.copies(key)).isEmpty();
+        script.advanceSeconds(15);
+        assertThat(script.storedValues(key)).isEmpty();
     }
 
     @Test
     void nothing_is_purged_while_enough_members_are_cut_off_to_vouch_for_old_files() {
-        found("{}");
+        bootstrap("{}");
         String key = unrelatedKey("key");
         script.write(key, "v", PurgeScript.IF_ABSENT);
-        script.pass(1);
+        script.advanceSeconds(1);
         script.cluster.running().stream()
                 .filter(node -> !replicates(node, key))
-                .forEach(node -> script.cut(script.a, node, true));
+                .forEach(node -> script.setPartitioned(script.a, node, true));
         script.delete(key);
 
-        script.pass(60);
+        script.advanceSeconds(60);
 
         assertThat(script.isPurged(key)).isFalse();
     }
 
     @Test
     void former_replica_on_files_from_before_its_cleanup_is_asked_again() {
-        found("{}");
-        String lost = keyLostBy(dead);
+        bootstrap("{}");
+        String lost = keyLostBy(victim);
         script.put(lost, "v");
         script.join();
         script.start();
-        script.pass(4);
-        Map<String, byte[]> files = dead.backup();
-        assertThat(dead.held(lost)).isNotNull();
+        script.advanceSeconds(4);
+        Map<String, byte[]> files = victim.copyFiles();
+        assertThat(victim.storedRecord(lost)).isNotNull();
         script.awaitCleanupReports();
-        dead.kill();
-        dead.restore(files, false);
-        script.start(dead);
-        dead.kill();
+        victim.kill();
+        victim.restore(files, false);
+        script.start(victim);
+        victim.kill();
 
         script.delete(lost);
-        script.pass(90);
-        script.start(dead);
-        script.pass(30);
+        script.advanceSeconds(90);
+        script.start(victim);
+        script.advanceSeconds(30);
 
-        assertThat(script.copies(lost)).isEmpty();
+        assertThat(script.storedValues(lost)).isEmpty();
     }
 }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class EndingSessionsTest {
     private static final long SECOND = 1_000_000_000L;
     private static final int TTL_SECONDS = 60;
-    private static final int PER_SECOND = 5;
+    private static final int WRITES_PER_SECOND = 5;
 
     private final SimSettings settings = SimSettings.ofThreeNodes();
     private final SimCluster cluster =
@@ -38,52 +38,56 @@ class EndingSessionsTest {
 
     private void write(SimNode node, String key, Expiry expiry) {
         written++;
-        WriteRequest request = WriteRequest.put(key, Value.text("v".repeat(100)), RequestOptions.NONE.with(RequestFields.TTL, expiry).with(RequestFields.W, QuorumLevel.QUORUM), cluster.time().nowNanos() + SECOND);
+        WriteRequest request = WriteRequest.put(
+                key,
+                Value.text("v".repeat(100)),
+                RequestOptions.NONE.with(RequestFields.TTL, expiry).with(RequestFields.W, QuorumLevel.QUORUM),
+                cluster.time().nowNanos() + SECOND);
         node.receive(
                 new CoordinatorMessages.Write(request),
                 1_000,
-                answer -> acknowledged += answer.succeeded() ? 1 : 0,
+                response -> acknowledged += response.succeeded() ? 1 : 0,
                 () -> {});
-        cluster.time().run(SECOND / PER_SECOND);
+        cluster.time().advance(SECOND / WRITES_PER_SECOND);
     }
 
     private void writeFor(int seconds, SimNode node) {
-        for (int i = 0; i < seconds * PER_SECOND; i++) {
+        for (int i = 0; i < seconds * WRITES_PER_SECOND; i++) {
             write(node);
         }
     }
 
-    private void comeUp() {
+    private void startCluster() {
         cluster.nodes().forEach(SimNode::start);
         assertThat(cluster.time()
                         .runUntil(
                                 () -> cluster.nodes().stream()
-                                        .allMatch(any ->
-                                                any.isUp() && any.process().level() == SimBuild.HIGHEST),
+                                        .allMatch(member -> member.isUp()
+                                                && member.process().level() == SimBuild.HIGHEST),
                                 60 * SECOND))
                 .isTrue();
     }
 
     private void kill(SimNode node) {
-        node.leaveDown();
+        node.disableAutoRestart();
         node.kill();
     }
 
     @Test
-    void member_that_was_away_brings_nothing_back_that_an_ended_value_replaced() {
-        comeUp();
-        SimNode away = cluster.nodes().get(2);
+    void returning_member_does_not_resurrect_a_value_that_an_expired_one_replaced() {
+        startCluster();
+        SimNode offline = cluster.nodes().get(2);
         write(cluster.nodes().get(0), "k", Expiry.NEVER);
-        cluster.time().run(SECOND);
-        kill(away);
+        cluster.time().advance(SECOND);
+        kill(offline);
         write(cluster.nodes().get(0), "k", Expiry.after(1_000));
-        cluster.time().run(120 * SECOND);
+        cluster.time().advance(120 * SECOND);
         assertThat(acknowledged).isEqualTo(2);
 
-        away.start();
-        cluster.time().run(60 * SECOND);
+        offline.start();
+        cluster.time().advance(60 * SECOND);
 
-        assertThat(cluster.nodes()).allSatisfy(node -> assertThat(node.held("k")
+        assertThat(cluster.nodes()).allSatisfy(node -> assertThat(node.storedRecord("k")
                         .versioned()
                         .shownAt(node.clock().wallMillis())
                         .values())
@@ -91,17 +95,17 @@ class EndingSessionsTest {
     }
 
     @Test
-    void as_many_records_stay_as_there_are_sessions_also_with_a_dead_member() {
+    void record_count_tracks_the_live_sessions_even_with_a_dead_member() {
         cluster.nodes().forEach(SimNode::start);
         SimNode node = cluster.nodes().get(0);
         assertThat(cluster.time()
                         .runUntil(
                                 () -> cluster.nodes().stream()
-                                        .allMatch(any ->
-                                                any.isUp() && any.process().level() == SimBuild.HIGHEST),
+                                        .allMatch(member -> member.isUp()
+                                                && member.process().level() == SimBuild.HIGHEST),
                                 60 * SECOND))
                 .isTrue();
-        cluster.nodes().get(2).leaveDown();
+        cluster.nodes().get(2).disableAutoRestart();
         cluster.nodes().get(2).kill();
 
         List<Integer> keys = new ArrayList<>();
@@ -114,10 +118,10 @@ class EndingSessionsTest {
         // The count covers one minute of sessions, plus expired ones that wait out the clock skew and the next sweep.
         assertThat(keys.subList(2, 10)).allSatisfy(count -> assertThat(count).isBetween(300, 550));
         // The hints for the dead member expire too.
-        cluster.time().run(120 * SECOND);
-        assertThat(cluster.nodes().subList(0, 2)).allSatisfy(any -> {
-            assertThat(any.process().storage().keyCount()).isZero();
-            assertThat(any.process().coordinator().repair().hintedHandoff().waiting("node3"))
+        cluster.time().advance(120 * SECOND);
+        assertThat(cluster.nodes().subList(0, 2)).allSatisfy(member -> {
+            assertThat(member.process().storage().keyCount()).isZero();
+            assertThat(member.process().coordinator().repair().hintedHandoff().waiting("node3"))
                     .isZero();
         });
     }

@@ -18,14 +18,15 @@ class FullHeapSchedulesTest {
     private Heap.Pressure pressure = Heap.Pressure.HIGH;
 
     @Test
-    void members_join_and_locks_are_renewed_while_growth_waits_for_room() {
+    void full_heap_refuses_new_data_but_allows_membership_writes_and_lock_renewals() {
         MemorySettings memory = new MemorySettings(1 << 20, 1 << 20, 0, 0, 2_048).sharing(grown -> pressure);
         PurgeScript script = new PurgeScript(EngineType.MEMORY, memory, "{}");
         script.write("lock:job", "held", PurgeScript.IF_ABSENT);
         for (int i = 0; i < 60; i++) {
             script.tryWrite(script.a, "k" + i, VALUE, RequestOptions.NONE);
         }
-        assertThat(assertFailed(script.tryWrite(script.a, "new", VALUE, RequestOptions.NONE))).hasMessageContaining("heap");
+        assertThat(assertFailed(script.tryWrite(script.a, "new", VALUE, RequestOptions.NONE)))
+                .hasMessageContaining("heap");
 
         script.write("vertx/shop/members", "anna", PurgeScript.IF_ABSENT);
         script.write("lock:job", "held", PurgeScript.ttl(PurgeScript.IF_PRESENT, 30));
@@ -33,7 +34,7 @@ class FullHeapSchedulesTest {
         script.write("k0", null, PurgeScript.IF_PRESENT);
 
         pressure = Heap.Pressure.LOW;
-        script.pass(1);
+        script.advanceSeconds(1);
         for (int i = 0; i < 60; i++) {
             script.put("k" + i, VALUE);
         }

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class HundredDaysTest {
     private static final int DAY_SECONDS = 86_400;
-    private static final int AWAKE_SECONDS = 90;
-    private static final int EACH_PER_DAY = 4;
+    private static final int SIMULATED_SECONDS_PER_DAY = 90;
+    private static final int ITERATIONS_PER_DAY = 4;
     private static final String VALUE = "v".repeat(500);
 
     /** The size of a value with its key and vector clock. */
@@ -31,61 +31,61 @@ class HundredDaysTest {
     @ParameterizedTest
     @EnumSource(EngineType.class)
     @Tag("long")
-    void room_and_reads_grow_only_with_the_live_data_for_ten_days(EngineType engine) {
-        requireBoundedGrowth(engine, 10, 1);
+    void space_and_reads_grow_only_with_the_live_data_for_ten_days(EngineType engine) {
+        assertBoundedGrowth(engine, 10, 1);
     }
 
     @ParameterizedTest
     @EnumSource(EngineType.class)
     @Tag("long")
     @Tag("full")
-    void room_and_reads_grow_only_with_the_live_data(EngineType engine) {
-        requireBoundedGrowth(engine, 100, 10);
+    void space_and_reads_grow_only_with_the_live_data_for_a_hundred_days(EngineType engine) {
+        assertBoundedGrowth(engine, 100, 10);
     }
 
-    private static void requireBoundedGrowth(EngineType engine, int dayCount, int retentionDays) {
+    private static void assertBoundedGrowth(EngineType engine, int dayCount, int retentionDays) {
         int steadyFromDay = 2 * retentionDays;
         PurgeScript script = new PurgeScript(
                 engine,
                 "{'tombstones':{'keepSeconds':" + retentionDays * DAY_SECONDS
                         + "},'quorum':{'maxTimeoutMs':30000},'clock':{'maxSkewMs':10000}}");
         List<Day> days = IntStream.range(0, dayCount)
-                .mapToObj(number -> live(script, number))
+                .mapToObj(number -> simulateDay(script, number))
                 .toList();
 
         Day first = days.get(steadyFromDay);
         assertThat(days.subList(steadyFromDay, days.size())).allSatisfy(day -> {
             long moreKeys = (long) day.liveKeys() - first.liveKeys();
-            assertThat(day.liveKeys()).isEqualTo(EACH_PER_DAY * (Math.min(day.number() + 1, 90) + 1));
+            assertThat(day.liveKeys()).isEqualTo(ITERATIONS_PER_DAY * (Math.min(day.number() + 1, 90) + 1));
             assertThat(day.bytes()).isLessThanOrEqualTo(first.bytes() * 11 / 10 + moreKeys * BYTES_PER_KEY);
             assertThat(day.rowsRead()).isLessThanOrEqualTo(first.rowsRead() * 13 / 10 + moreKeys * ROWS_PER_KEY);
         });
-        new PurgeAftermath(script.cluster).judge(script.cluster.nodes());
+        new PurgeFinalChecks(script.cluster).check(script.cluster.nodes());
     }
 
-    private static Day live(PurgeScript script, int number) {
-        long begun = script.cluster.time().nowNanos();
+    private static Day simulateDay(PurgeScript script, int number) {
+        long startNanos = script.cluster.time().nowNanos();
         long rowsBefore = script.a.process().rowsRead();
-        script.pass(5);
-        for (int i = 0; i < EACH_PER_DAY; i++) {
-            work(script, "/" + number + "/" + i);
+        script.advanceSeconds(5);
+        for (int i = 0; i < ITERATIONS_PER_DAY; i++) {
+            runWorkload(script, "/" + number + "/" + i);
         }
-        script.pass(AWAKE_SECONDS);
+        script.advanceSeconds(SIMULATED_SECONDS_PER_DAY);
         long rowsRead = script.a.process().rowsRead() - rowsBefore;
-        long bytes = new PurgeAftermath(script.cluster)
+        long bytes = new PurgeFinalChecks(script.cluster)
                 .records(script.a).stream()
                         .mapToLong(record -> record.line().length)
                         .sum();
 
         script.cluster
                 .time()
-                .skip(begun
+                .jumpForward(startNanos
                         + DAY_SECONDS * PurgeScript.SECOND
                         - script.cluster.time().nowNanos());
         return new Day(number, script.a.process().storage().keyCount(), bytes, rowsRead);
     }
 
-    private static void work(PurgeScript script, String id) {
+    private static void runWorkload(PurgeScript script, String id) {
         script.put("session" + id, VALUE);
         script.expire("session" + id, 10);
         script.delete("uncached" + id);

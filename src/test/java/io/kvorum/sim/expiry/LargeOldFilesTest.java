@@ -26,29 +26,29 @@ class LargeOldFilesTest {
 
     private LargeStore store;
     private PurgeScript script;
-    private Map<String, byte[]> filesOfFirst;
-    private Map<String, byte[]> filesOfSecond;
+    private Map<String, byte[]> backupOfA;
+    private Map<String, byte[]> backupOfB;
     private List<String> purged;
 
-    private void purgeAfterCopying(EngineType engine, int nodes) {
-        purgeAfterCopying(new LargeStore(engine, nodes, 0));
+    private void backUpThenPurge(EngineType engine, int nodes) {
+        backUpThenPurge(new LargeStore(engine, nodes, 0));
     }
 
-    private void purgeAfterCopying(LargeStore filled) {
+    private void backUpThenPurge(LargeStore filled) {
         store = filled;
         script = store.script;
-        script.pass(4);
-        filesOfFirst = script.a.backup();
-        filesOfSecond = script.b.backup();
+        script.advanceSeconds(4);
+        backupOfA = script.a.copyFiles();
+        backupOfB = script.b.copyFiles();
         List<String> keys =
                 store.replicatedBy(script.b).stream().map(Record::key).toList();
         purged = keys.subList(0, 5);
         purged.forEach(script::delete);
         keys.subList(5, 10).forEach(key -> script.put(key, "new"));
-        script.within(150, "the purge", () -> purged.stream().allMatch(script::isPurged));
+        script.awaitWithin(150, "the purge", () -> purged.stream().allMatch(script::isPurged));
     }
 
-    private static void startOn(SimNode node, Map<String, byte[]> files) {
+    private static void restartFrom(SimNode node, Map<String, byte[]> files) {
         node.kill();
         node.restore(files, false);
         node.start();
@@ -72,27 +72,28 @@ class LargeOldFilesTest {
         return store.mentions("fetch") - before;
     }
 
-    private void requirePurgedStayAway() {
-        assertThat(purged).allSatisfy(key -> assertThat(script.copies(key)).isEmpty());
+    private void assertNothingResurrected() {
+        assertThat(purged)
+                .allSatisfy(key -> assertThat(script.storedValues(key)).isEmpty());
     }
 
     @ParameterizedTest
     @CsvSource({"MEMORY, 3", "DISK, 5"})
     void check_asks_only_about_records_that_differ(EngineType engine, int nodes) {
-        purgeAfterCopying(engine, nodes);
+        backUpThenPurge(engine, nodes);
 
-        startOn(script.b, filesOfSecond);
+        restartFrom(script.b, backupOfB);
 
         assertThat(awaitCheck(script.b)).isBetween(10, FEW);
-        requirePurgedStayAway();
+        assertNothingResurrected();
         assertThat(script.b.process().storage().keyCount())
                 .isEqualTo(store.replicatedBy(script.b).size() - purged.size());
     }
 
     @Test
     void restarts_of_either_side_during_the_check_let_no_purged_value_return() {
-        purgeAfterCopying(EngineType.DISK, 3);
-        startOn(script.b, filesOfSecond);
+        backUpThenPurge(EngineType.DISK, 3);
+        restartFrom(script.b, backupOfB);
 
         for (SimNode node : List.of(script.a, script.b)) {
             long scans = script.cluster.calls("bucket-digests");
@@ -105,69 +106,69 @@ class LargeOldFilesTest {
         }
 
         assertThat(awaitCheck(script.b)).isLessThan(FEW);
-        requirePurgedStayAway();
+        assertNothingResurrected();
     }
 
     @Test
-    void tombstone_of_an_earlier_check_does_not_pass_for_its_value() {
-        purgeAfterCopying(EngineType.MEMORY, 3);
-        startOn(script.b, filesOfSecond);
+    void tombstone_of_an_earlier_check_is_not_mistaken_for_its_value() {
+        backUpThenPurge(EngineType.MEMORY, 3);
+        restartFrom(script.b, backupOfB);
         awaitCheck(script.b);
-        List<Record> tombstones = purged.stream().map(script.b::held).toList();
-        List.of(script.a, script.c).forEach(node -> store.plant(node, tombstones));
+        List<Record> tombstones = purged.stream().map(script.b::storedRecord).toList();
+        List.of(script.a, script.c).forEach(node -> store.inject(node, tombstones));
         // A transfer would also bring the tombstones.
-        store.drops = (from, call, send) -> call.path().startsWith("/internal/transfer");
+        store.dropFilter = (from, call, send) -> call.path().startsWith("/internal/transfer");
 
-        startOn(script.b, filesOfSecond);
+        restartFrom(script.b, backupOfB);
         awaitCheck(script.b);
 
-        requirePurgedStayAway();
+        assertNothingResurrected();
     }
 
     @Test
     void files_of_level_6_are_checked_one_by_one_although_the_level_rose_before_a_restart() {
-        purgeAfterCopying(new LargeStore(EngineType.MEMORY, 3, 0, "{'cluster':{'maxLevel':6}}"));
+        backUpThenPurge(new LargeStore(EngineType.MEMORY, 3, 0, "{'cluster':{'maxLevel':6}}"));
         for (SimNode node : List.of(script.a, script.b, script.c)) {
             node.kill();
             node.configure(node.config().with(new JsonObject("{\"cluster\":{\"maxLevel\":7}}")));
             script.start(node);
         }
-        script.within(
+        script.awaitWithin(
                 150, "the purge of replayed tombstones", () -> purged.stream().allMatch(script::isPurged));
-        store.drops =
+        store.dropFilter =
                 (from, call, send) -> from.equals(script.b.id()) && call.path().matches("/internal/(transfer|fetch).*");
-        startOn(script.b, filesOfSecond);
-        script.pass(3);
+        restartFrom(script.b, backupOfB);
+        script.advanceSeconds(3);
         assertThat(script.b).matches(LargeOldFilesTest::isChecking);
         assertThat(members(script.b).levels().isReached(Level.INDEPENDENT_RANGES))
                 .isTrue();
         List<Record> unmarkedTombstones = purged.stream()
-                .map(key -> Record.of(key, script.b.state(key).withoutValues(any -> true)))
+                .map(key -> Record.of(key, script.b.storedState(key).withoutValues(any -> true)))
                 .toList();
-        List.of(script.a, script.c).forEach(node -> store.plant(node, unmarkedTombstones));
+        List.of(script.a, script.c).forEach(node -> store.inject(node, unmarkedTombstones));
 
         script.b.losePower();
-        store.drops = (from, call, send) -> call.path().startsWith("/internal/transfer");
+        store.dropFilter = (from, call, send) -> call.path().startsWith("/internal/transfer");
         script.b.start();
         awaitCheck(script.b);
 
-        requirePurgedStayAway();
+        assertNothingResurrected();
         assertThat(members(script.b).incarnationMonitor().incarnations().uncheckedLevel())
                 .isZero();
     }
 
     @Test
-    void equal_digests_of_other_old_files_spare_no_question() {
-        purgeAfterCopying(EngineType.MEMORY, 3);
-        store.drops = (from, call, send) -> call.path().equals("/internal/horizon")
+    void matching_digests_from_another_outdated_node_do_not_end_the_check() {
+        backUpThenPurge(EngineType.MEMORY, 3);
+        store.dropFilter = (from, call, send) -> call.path().equals("/internal/horizon")
                 && script.c.id().equals(call.headers().get(InternalHeaders.RECEIVER));
-        startOn(script.a, filesOfFirst);
-        startOn(script.b, filesOfSecond);
+        restartFrom(script.a, backupOfA);
+        restartFrom(script.b, backupOfB);
 
-        script.pass(20);
+        script.advanceSeconds(20);
 
         assertThat(List.of(script.a, script.b)).allMatch(LargeOldFilesTest::isChecking);
-        store.drops = (from, call, send) -> false;
+        store.dropFilter = (from, call, send) -> false;
         assertThat(awaitCheck(script.b)).as("once the third replica reports").isLessThan(FEW);
     }
 }

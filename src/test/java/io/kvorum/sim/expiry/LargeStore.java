@@ -32,7 +32,7 @@ final class LargeStore {
     /** The preloaded records, as they were first written. */
     final List<Record> records;
     /** Selects the calls to drop. Tests may replace it at any time. */
-    SimNetwork.Holder drops = (from, call, send) -> false;
+    SimNetwork.Interceptor dropFilter = (from, call, send) -> false;
 
     /** The number of preloaded keys sent so far, by request path. */
     private final Map<String, Integer> mentions = new HashMap<>();
@@ -47,19 +47,19 @@ final class LargeStore {
             int diskPercent = engine == EngineType.DISK ? 100 : 0;
             ScanLimits scans = new ScanLimits(PAGE_RECORDS, ScanLimits.DEFAULT.digestSlices());
             cluster.tune(new Tuning(BusyThresholds.DEFAULT, 0, Tuning.AMPLE_MEMORY, diskPercent, scans));
-            cluster.network().holdBy(this::count);
+            cluster.network().setInterceptor(this::intercept);
         });
         records = IntStream.range(0, KEYS)
-                .mapToObj(i -> Versions.first(PREFIX + i, "writer@" + i, now(), "old"))
+                .mapToObj(i -> Versions.first(PREFIX + i, "writer@" + i, nowMillis(), "old"))
                 .toList();
-        script.cluster.running().forEach(node -> plant(node, replicatedBy(node)));
+        script.cluster.running().forEach(node -> inject(node, replicatedBy(node)));
     }
 
-    private boolean count(String from, Wire.Call call, Runnable send) {
+    private boolean intercept(String from, Wire.Call call, Runnable send) {
         if (call.body() != null) {
             mentions.merge(call.path(), call.body().toString().split(PREFIX, -1).length - 1, Integer::sum);
         }
-        return drops.holds(from, call, send);
+        return dropFilter.intercept(from, call, send);
     }
 
     /** Returns how often preloaded keys have appeared in calls to this path under {@code /internal/}. */
@@ -67,7 +67,7 @@ final class LargeStore {
         return mentions.getOrDefault("/internal/" + path, 0);
     }
 
-    long now() {
+    long nowMillis() {
         return script.a.clock().wallMillis();
     }
 
@@ -78,10 +78,10 @@ final class LargeStore {
     }
 
     /** Stores the records directly on one node, without replicating them. */
-    void plant(SimNode node, List<Record> planted) {
-        for (int from = 0; from < planted.size(); from += 100) {
-            List<Record> part = planted.subList(from, Math.min(planted.size(), from + 100));
-            assertThat(script.ask(node, new StorageMessages.Receive(part))
+    void inject(SimNode node, List<Record> injected) {
+        for (int from = 0; from < injected.size(); from += 100) {
+            List<Record> batch = injected.subList(from, Math.min(injected.size(), from + 100));
+            assertThat(script.request(node, new StorageMessages.Receive(batch))
                             .result()
                             .failures())
                     .containsOnly(Optional.empty());

@@ -20,7 +20,7 @@ class PurgeCostTest {
     private static final String PREFIX = "counted-";
 
     /** Short periods and few tokens, because the pings of a large cluster are costly to simulate. */
-    private static final String BRISK = "{'tombstones':{'keepSeconds':12},'clock':{'maxSkewMs':1000},"
+    private static final String SHORT_PERIODS = "{'tombstones':{'keepSeconds':12},'clock':{'maxSkewMs':1000},"
             + "'quorum':{'timeoutMs':500,'maxTimeoutMs':500},'cluster':{'vnodes':1}}";
 
     /**
@@ -30,11 +30,11 @@ class PurgeCostTest {
     private static double mentionsPerKey(int nodes, boolean reserved) {
         // With short periods, a reserved key is due before its delete is witnessed, and refused attempts would distort
         // the count.
-        String settings = reserved ? "{}" : BRISK;
+        String settings = reserved ? "{}" : SHORT_PERIODS;
         long[] mentions = new long[1];
         PurgeScript script =
                 new PurgeScript(EngineType.MEMORY, Tuning.AMPLE_MEMORY, nodes, 0, settings, cluster -> cluster.network()
-                        .holdBy((from, call, send) -> {
+                        .setInterceptor((from, call, send) -> {
                             if (call.body() != null) {
                                 mentions[0] += call.body().toString().split(PREFIX, -1).length - 1;
                             }
@@ -44,10 +44,10 @@ class PurgeCostTest {
         List<String> keys = IntStream.range(0, KEYS).mapToObj(i -> PREFIX + i).toList();
         keys.forEach(key -> script.write(key, "v", reserved ? PurgeScript.IF_ABSENT : RequestOptions.NONE));
         keys.forEach(script::delete);
-        script.pass(1);
+        script.advanceSeconds(1);
         mentions[0] = 0;
 
-        script.within(90, "the purge", () -> script.cluster.running().stream()
+        script.awaitWithin(90, "the purge", () -> script.cluster.running().stream()
                 .allMatch(node -> node.process().storage().isEmpty()));
 
         double perKey = (double) mentions[0] / KEYS;
@@ -55,7 +55,7 @@ class PurgeCostTest {
         return perKey;
     }
 
-    private static void requireNoMoreThanAtSix(int nodes, boolean reserved) {
+    private static void assertCostsNoMoreThanAtSixNodes(int nodes, boolean reserved) {
         double small = mentionsPerKey(6, reserved);
 
         assertThat(small).isGreaterThanOrEqualTo(4);
@@ -63,30 +63,30 @@ class PurgeCostTest {
     }
 
     @Test
-    void purged_key_is_named_no_more_often_at_12_nodes_than_at_6() {
-        requireNoMoreThanAtSix(12, false);
+    void purging_a_key_costs_no_more_at_12_nodes_than_at_6() {
+        assertCostsNoMoreThanAtSixNodes(12, false);
     }
 
     @Test
     @Tag("full")
-    void purged_key_is_named_no_more_often_at_48_nodes_than_at_6() {
-        requireNoMoreThanAtSix(48, false);
+    void purging_a_key_costs_no_more_at_48_nodes_than_at_6() {
+        assertCostsNoMoreThanAtSixNodes(48, false);
     }
 
     @Test
-    void reserved_key_is_named_no_more_often_at_12_nodes_than_at_6() {
-        requireNoMoreThanAtSix(12, true);
-    }
-
-    @Test
-    @Tag("full")
-    void reserved_key_is_named_no_more_often_at_48_nodes_than_at_6() {
-        requireNoMoreThanAtSix(48, true);
+    void purging_a_reserved_key_costs_no_more_at_12_nodes_than_at_6() {
+        assertCostsNoMoreThanAtSixNodes(12, true);
     }
 
     @Test
     @Tag("full")
-    void purged_key_is_named_no_more_often_at_100_nodes_than_at_6() {
-        requireNoMoreThanAtSix(100, false);
+    void purging_a_reserved_key_costs_no_more_at_48_nodes_than_at_6() {
+        assertCostsNoMoreThanAtSixNodes(48, true);
+    }
+
+    @Test
+    @Tag("full")
+    void purging_a_key_costs_no_more_at_100_nodes_than_at_6() {
+        assertCostsNoMoreThanAtSixNodes(100, false);
     }
 }

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("medium")
 class PurgeSchedulesTest {
     private static final String TEN_DAYS = "{'tombstones':{'keepSeconds':864000}}";
-    private static final MemorySettings SMALL = new MemorySettings(20_000, 1 << 20, 0, 0, 2_048);
+    private static final MemorySettings SMALL_MEMORY = new MemorySettings(20_000, 1 << 20, 0, 0, 2_048);
     private static final String LONG_KEY = "k".repeat(400);
 
     @ParameterizedTest
@@ -43,15 +43,15 @@ class PurgeSchedulesTest {
         script.expire("shortened", 1);
         script.write("replaced", "v", PurgeScript.ttl(RequestOptions.NONE, 1));
         script.write("evicted", "v", PurgeScript.ttl(RequestOptions.NONE, 1));
-        script.pass(2);
-        Record unswept = script.a.held("patched");
+        script.advanceSeconds(2);
+        Record unswept = script.a.storedRecord("patched");
 
-        new PurgeAftermath(script.cluster).judge(List.of(script.a, script.b));
+        new PurgeFinalChecks(script.cluster).check(List.of(script.a, script.b));
 
-        script.ask(script.a, new StorageMessages.Merge(List.of(unswept)));
+        script.request(script.a, new StorageMessages.Merge(List.of(unswept)));
         assertThat(script.a.process().storage().keyCount()).isEqualTo(policy.equals("lww") ? 0 : 1);
         script.startAll();
-        script.within(60, "the stale replica has caught up", () -> script.copies("patched")
+        script.awaitWithin(60, "the stale replica has caught up", () -> script.storedValues("patched")
                 .isEmpty());
     }
 
@@ -60,14 +60,14 @@ class PurgeSchedulesTest {
         PurgeScript script = new PurgeScript(EngineType.MEMORY, "{'cluster':{'maxLevel':5}}");
         script.put("key", "v");
         script.expire("key", 1);
-        script.pass(45);
+        script.advanceSeconds(45);
 
-        assertThat(script.copies("key")).hasSize(3);
+        assertThat(script.storedValues("key")).hasSize(3);
     }
 
     @ParameterizedTest
     @EnumSource(EngineType.class)
-    void receipts_are_stripped_once_no_request_can_be_repeated(EngineType engine) {
+    void receipts_are_stripped_once_no_request_can_be_retried(EngineType engine) {
         PurgeScript script =
                 new PurgeScript(engine, "{'tombstones':{'keepSeconds':0},'quorum':{'maxTimeoutMs':30000}}");
         for (String client : List.of("one", "other")) {
@@ -75,12 +75,12 @@ class PurgeSchedulesTest {
             script.write("key", "v", RequestOptions.NONE.with(RequestFields.ID, id));
         }
 
-        script.pass(34);
-        assertThat(script.cluster.nodes()).allMatch(node -> Receipts.areWorthStripping(node.state("key")));
-        script.pass(12);
+        script.advanceSeconds(34);
+        assertThat(script.cluster.nodes()).allMatch(node -> Receipts.areWorthStripping(node.storedState("key")));
+        script.advanceSeconds(12);
 
-        assertThat(script.cluster.nodes()).noneMatch(node -> Receipts.areWorthStripping(node.state("key")));
-        assertThat(script.copies("key")).hasSize(3);
+        assertThat(script.cluster.nodes()).noneMatch(node -> Receipts.areWorthStripping(node.storedState("key")));
+        assertThat(script.storedValues("key")).hasSize(3);
     }
 
     /** Fills the memory with tombstones by deleting keys that never existed, and returns the first refusal. */
@@ -94,16 +94,16 @@ class PurgeSchedulesTest {
     }
 
     @Test
-    void tombstones_leave_a_full_memory_within_three_minutes_by_default() {
+    void tombstones_are_purged_within_three_minutes_by_default_when_memory_is_full() {
         PurgeScript script = new PurgeScript(
                 EngineType.MEMORY,
-                SMALL,
+                SMALL_MEMORY,
                 "{'tombstones':{'keepSeconds':864000},'quorum':{'maxTimeoutMs':30000},'clock':{'maxSkewMs':10000}}");
         assertThat(fill(script)).hasMessageContaining("more memory");
 
-        script.pass(130);
+        script.advanceSeconds(130);
         assertThat(script.isPurged(LONG_KEY + 0)).isFalse();
-        script.pass(30);
+        script.advanceSeconds(30);
 
         assertThat(script.cluster.nodes())
                 .allMatch(node -> node.process().storage().isEmpty());
@@ -111,34 +111,34 @@ class PurgeSchedulesTest {
     }
 
     @Test
-    void tombstones_go_early_only_once_the_disk_is_nearly_full() {
+    void tombstones_are_purged_early_only_once_the_disk_is_nearly_full() {
         PurgeScript script = new PurgeScript(
                 EngineType.DISK, "{'tombstones':{'keepSeconds':864000},'limits':{'diskReserveBytes':1000000}}");
         script.delete("key");
-        script.pass(40);
+        script.advanceSeconds(40);
         assertThat(script.isPurged("key")).isFalse();
 
-        script.b.disk().limitTo(script.b.disk().used() + 900_000);
+        script.b.disk().setCapacity(script.b.disk().usedBytes() + 900_000);
         script.delete("other");
 
-        script.within(30, "the purge", () -> script.isPurged("key"));
+        script.awaitWithin(30, "the purge", () -> script.isPurged("key"));
     }
 
     @Test
-    void tombstones_that_are_kept_for_ever_stay_in_a_full_memory() {
-        PurgeScript script = new PurgeScript(EngineType.MEMORY, SMALL, "{'tombstones':{'keepSeconds':0}}");
+    void tombstones_that_are_kept_forever_stay_when_memory_is_full() {
+        PurgeScript script = new PurgeScript(EngineType.MEMORY, SMALL_MEMORY, "{'tombstones':{'keepSeconds':0}}");
         fill(script);
-        script.pass(40);
+        script.advanceSeconds(40);
 
         assertThat(script.isPurged(LONG_KEY + 0)).isFalse();
     }
 
     @Test
     void refusal_names_the_member_that_prevents_the_purge() {
-        PurgeScript script = new PurgeScript(EngineType.MEMORY, SMALL, TEN_DAYS);
+        PurgeScript script = new PurgeScript(EngineType.MEMORY, SMALL_MEMORY, TEN_DAYS);
         script.c.kill();
         fill(script);
-        script.pass(40);
+        script.advanceSeconds(40);
 
         assertThat(assertFailed(script.tryWrite(script.a, "login", "v", RequestOptions.NONE)))
                 .hasMessageContaining(
@@ -146,60 +146,64 @@ class PurgeSchedulesTest {
     }
 
     @Test
-    void tombstone_stays_while_a_value_that_it_replaced_late_may_be_under_way() {
+    void tombstone_stays_while_a_value_that_it_replaced_late_may_be_in_flight() {
         PurgeScript script = new PurgeScript(
-                EngineType.MEMORY, SMALL, "{'tombstones':{'keepSeconds':864000},'quorum':{'maxTimeoutMs':10000}}");
+                EngineType.MEMORY,
+                SMALL_MEMORY,
+                "{'tombstones':{'keepSeconds':864000},'quorum':{'maxTimeoutMs':10000}}");
         script.put("key", "v");
         // Wait out the anti-entropy run that follows startup, which would repair the replica.
-        script.pass(25);
-        script.cluster.network().holdBy((from, call, send) -> isCopyFor(script.c, call));
+        script.advanceSeconds(25);
+        script.cluster.network().setInterceptor((from, call, send) -> isReplicationTo(script.c, call));
         script.delete("key");
         fill(script);
-        script.pass(30);
-        Record read = script.c.held("key");
+        script.advanceSeconds(30);
+        Record read = script.c.storedRecord("key");
         assertThat(read.versioned().values()).hasSize(1);
-        script.cluster.network().holdBy((from, call, send) -> false);
+        script.cluster.network().setInterceptor((from, call, send) -> false);
 
-        script.pass(40);
-        script.ask(script.a, new StorageMessages.Merge(List.of(read)));
+        script.advanceSeconds(40);
+        script.request(script.a, new StorageMessages.Merge(List.of(read)));
 
-        assertThat(script.copies("key")).isEmpty();
+        assertThat(script.storedValues("key")).isEmpty();
     }
 
-    private static boolean isCopyFor(SimNode node, Wire.Call call) {
+    private static boolean isReplicationTo(SimNode node, Wire.Call call) {
         return call.path().equals("/internal/replicate") && call.address().startsWith(node.id());
     }
 
     @Test
     void tombstone_stays_while_a_hint_holds_its_value() {
-        PurgeScript script = new PurgeScript(EngineType.MEMORY, SMALL, TEN_DAYS);
-        script.cluster.network().holdBy((from, call, send) -> from.equals(script.b.id()) && isCopyFor(script.c, call));
+        PurgeScript script = new PurgeScript(EngineType.MEMORY, SMALL_MEMORY, TEN_DAYS);
+        script.cluster
+                .network()
+                .setInterceptor((from, call, send) -> from.equals(script.b.id()) && isReplicationTo(script.c, call));
         script.write(script.b, "key", "v", RequestOptions.NONE);
         script.delete("key");
         fill(script);
-        script.within(90, "other tombstones are purged", () -> script.isPurged(LONG_KEY + 0));
+        script.awaitWithin(90, "other tombstones are purged", () -> script.isPurged(LONG_KEY + 0));
 
-        script.cluster.network().holdBy((from, call, send) -> false);
-        script.pass(10);
+        script.cluster.network().setInterceptor((from, call, send) -> false);
+        script.advanceSeconds(10);
 
-        assertThat(script.copies("key")).isEmpty();
+        assertThat(script.storedValues("key")).isEmpty();
     }
 
     @Test
     void node_that_has_left_cannot_undo_an_early_purge() {
-        PurgeScript script = new PurgeScript(EngineType.MEMORY, SMALL, TEN_DAYS);
+        PurgeScript script = new PurgeScript(EngineType.MEMORY, SMALL_MEMORY, TEN_DAYS);
         script.put("key", "v");
-        script.pass(1);
-        Record kept = script.a.held("key");
+        script.advanceSeconds(1);
+        Record kept = script.a.storedRecord("key");
         script.delete("key");
         fill(script);
-        script.within(60, "the purge", () -> script.isPurged("key"));
+        script.awaitWithin(60, "the purge", () -> script.isPurged("key"));
         script.a.stop();
-        script.pass(2);
+        script.advanceSeconds(2);
         script.startAll();
 
-        script.ask(script.a, new StorageMessages.MergeOfDeparted(List.of(kept)));
+        script.request(script.a, new StorageMessages.MergeOfDeparted(List.of(kept)));
 
-        assertThat(script.copies("key")).isEmpty();
+        assertThat(script.storedValues("key")).isEmpty();
     }
 }

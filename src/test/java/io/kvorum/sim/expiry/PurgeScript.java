@@ -3,8 +3,6 @@ package io.kvorum.sim.expiry;
 import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.request.WriteAnswer;
-import io.kvorum.testing.Requests;
 import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.node.storage.ScanLimits;
@@ -12,6 +10,7 @@ import io.kvorum.replication.BusyThresholds;
 import io.kvorum.request.ETags;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
+import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.sim.cluster.SimBuild;
 import io.kvorum.sim.cluster.SimCluster;
@@ -20,6 +19,7 @@ import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.cluster.Tuning;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.table.MemorySettings;
+import io.kvorum.testing.Requests;
 import io.kvorum.version.Expiry;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
@@ -102,9 +102,9 @@ final class PurgeScript {
     /** Starts these nodes, if any, and waits until all running nodes serve requests. */
     void start(SimNode... nodes) {
         Stream.of(nodes).forEach(SimNode::start);
-        within(60, "all nodes serve", () -> cluster.running().stream()
+        awaitWithin(60, "all nodes serve", () -> cluster.running().stream()
                 .allMatch(node -> node.isUp() && !node.process().isReceiving()));
-        pass(3);
+        advanceSeconds(3);
     }
 
     /** Starts the next spare node, and waits until it is a member. */
@@ -114,7 +114,8 @@ final class PurgeScript {
                 .findFirst()
                 .orElseThrow();
         node.start();
-        within(60, "the join", () -> node.isUp() && node.process().topology().isMember(node.id()));
+        awaitWithin(
+                60, "the join", () -> node.isUp() && node.process().topology().isMember(node.id()));
         return node;
     }
 
@@ -122,26 +123,27 @@ final class PurgeScript {
      * Waits until every node has recorded on disk that all members have removed the keys that they no longer replicate.
      */
     void awaitCleanupReports() {
-        within(120, "all members have cleaned up", cluster::haveAllCleanedUp);
-        pass(1);
+        awaitWithin(120, "all members have cleaned up", cluster::haveAllCleanedUp);
+        advanceSeconds(1);
     }
 
     /** Removes a member, which keeps running. */
     void remove(SimNode node) {
-        assertSucceeded(ask(node, new CoordinatorMessages.Leave(node.id(), true)));
+        assertSucceeded(request(node, new CoordinatorMessages.Leave(node.id(), true)));
         start();
     }
 
-    void cut(SimNode one, SimNode other, boolean cut) {
-        cluster.network().link(one.id(), other.id()).cut = cut;
-        cluster.network().link(other.id(), one.id()).cut = cut;
+    void setPartitioned(SimNode one, SimNode other, boolean isPartitioned) {
+        cluster.network().link(one.id(), other.id()).partitioned = isPartitioned;
+        cluster.network().link(other.id(), one.id()).partitioned = isPartitioned;
     }
 
     /** Writes the value, or deletes the key if it is null. Returns the completed future, which may have failed. */
     Future<WriteAnswer> tryWrite(SimNode node, String key, String value, RequestOptions options) {
-        return ask(
-                        node,
-                        new CoordinatorMessages.Write(Requests.write(key, value == null ? null : Value.text(value), options, deadline(), false)));
+        return request(
+                node,
+                new CoordinatorMessages.Write(
+                        Requests.write(key, value == null ? null : Value.text(value), options, deadline(), false)));
     }
 
     void write(String key, String value, RequestOptions options) {
@@ -161,9 +163,9 @@ final class PurgeScript {
     }
 
     void expire(String key, long seconds) {
-        assertSucceeded(ask(
-                                a,
-                                new CoordinatorMessages.Write(WriteRequest.patch(key, ttl(RequestOptions.NONE, seconds), deadline()))));
+        assertSucceeded(request(
+                a,
+                new CoordinatorMessages.Write(WriteRequest.patch(key, ttl(RequestOptions.NONE, seconds), deadline()))));
     }
 
     private long deadline() {
@@ -171,33 +173,33 @@ final class PurgeScript {
     }
 
     /** Sends a message to a node, and waits until it has succeeded or failed. */
-    <A> Future<A> ask(SimNode node, BusMessage<A> question) {
-        Future<A> answer = node.process().request(question, SimSettings.TIMEOUT_MILLIS);
-        assertThat(cluster.time().runUntil(answer::isComplete, 10 * SECOND)).isTrue();
-        return answer;
+    <A> Future<A> request(SimNode node, BusMessage<A> message) {
+        Future<A> response = node.process().request(message, SimSettings.TIMEOUT_MILLIS);
+        assertThat(cluster.time().runUntil(response::isComplete, 10 * SECOND)).isTrue();
+        return response;
     }
 
     /** Returns the key's values on all running nodes, including expired ones. */
-    List<String> copies(String key) {
+    List<String> storedValues(String key) {
         return cluster.running().stream()
-                .flatMap(node -> node.state(key).values().stream())
+                .flatMap(node -> node.storedState(key).values().stream())
                 .map(sibling -> sibling.value().asText())
                 .toList();
     }
 
     boolean isPurged(String key) {
-        return cluster.running().stream().allMatch(node -> node.held(key) == null);
+        return cluster.running().stream().allMatch(node -> node.storedRecord(key) == null);
     }
 
-    void pass(int seconds) {
-        cluster.time().run(seconds * SECOND);
+    void advanceSeconds(int seconds) {
+        cluster.time().advance(seconds * SECOND);
         cluster.history().verify();
     }
 
-    void within(int seconds, String what, BooleanSupplier condition) {
+    void awaitWithin(int seconds, String description, BooleanSupplier condition) {
         for (int waited = 0; !condition.getAsBoolean(); waited++) {
-            assertThat(waited).as("seconds until %s", what).isLessThan(seconds);
-            pass(1);
+            assertThat(waited).as("seconds until %s", description).isLessThan(seconds);
+            advanceSeconds(1);
         }
     }
 }

@@ -29,7 +29,7 @@ class QuotaSchedulesTest {
         script.cluster
                 .nodes()
                 .forEach(node -> node.process().storage().setQuotas(List.of(new Quota("jobs/", LIMIT, false))));
-        script.pass(1);
+        script.advanceSeconds(1);
         return script;
     }
 
@@ -38,20 +38,20 @@ class QuotaSchedulesTest {
     }
 
     /** Writes jobs, and deletes or expires each, until the quota refuses one. Returns the refusal. */
-    private static Throwable fill(PurgeScript script, RequestOptions options, Consumer<String> end) {
+    private static Throwable fill(PurgeScript script, RequestOptions options, Consumer<String> remove) {
         for (int i = 0; i < 100; i++) {
             Future<?> write = script.tryWrite(script.a, JOB + i, "v", options);
             if (write.failed()) {
                 assertThat(write.cause()).hasMessageContaining("Quota exceeded");
                 return write.cause();
             }
-            end.accept(JOB + i);
+            remove.accept(JOB + i);
         }
         throw new AssertionError("The quota refused nothing");
     }
 
     private static void awaitEmptyQuota(PurgeScript script) {
-        script.within(60, "every quota is empty", () -> script.cluster.nodes().stream()
+        script.awaitWithin(60, "every quota is empty", () -> script.cluster.nodes().stream()
                 .allMatch(node -> usage(node).usedBytes() == 0));
         assertThat(usage(script.a).isFull()).isFalse();
         script.put("jobs/next", "v".repeat(1_000));
@@ -67,7 +67,7 @@ class QuotaSchedulesTest {
 
         awaitEmptyQuota(script);
 
-        assertThat(script.cluster.nodes()).allMatch(node -> node.held("other") != null);
+        assertThat(script.cluster.nodes()).allMatch(node -> node.storedRecord("other") != null);
     }
 
     @ParameterizedTest
@@ -104,7 +104,7 @@ class QuotaSchedulesTest {
         }
         assertThat(assertFailed(script.tryWrite(script.a, "jobs/huge", "v".repeat(LIMIT), RequestOptions.NONE)))
                 .hasMessageContaining("Quota exceeded");
-        script.pass(40);
+        script.advanceSeconds(40);
         assertThat(script.isPurged(JOB + 0)).isFalse();
 
         assertThat(assertFailed(script.tryWrite(script.a, "jobs/large", "v".repeat(LIMIT / 2), RequestOptions.NONE)))
@@ -117,7 +117,7 @@ class QuotaSchedulesTest {
     void refusal_names_the_member_that_prevents_the_purge() {
         PurgeScript script = withQuota(EngineType.MEMORY, "lww");
         script.c.kill();
-        script.pass(10);
+        script.advanceSeconds(10);
 
         assertThat(fill(script, RequestOptions.NONE, script::delete))
                 .hasMessageContaining("start or remove the node that is down: node3");

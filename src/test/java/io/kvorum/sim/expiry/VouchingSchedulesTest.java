@@ -36,19 +36,19 @@ class VouchingSchedulesTest {
     /** A key whose replicas are a, b and c. */
     private String key;
 
-    private void found(String settings) {
+    private void bootstrap(String settings) {
         script = new PurgeScript(EngineType.MEMORY, Tuning.AMPLE_MEMORY, 6, 0, settings);
         fourth = script.cluster.node("node4");
         fifth = script.cluster.node("node5");
         sixth = script.cluster.node("node6");
         script.awaitCleanupReports();
-        key = keyWhose(ids -> ids.containsAll(List.of(script.a.id(), script.b.id(), script.c.id())));
+        key = findKey(ids -> ids.containsAll(List.of(script.a.id(), script.b.id(), script.c.id())));
     }
 
-    private String keyWhose(Predicate<List<String>> replicasFit) {
+    private String findKey(Predicate<List<String>> replicasMatch) {
         return IntStream.range(0, 10_000)
                 .mapToObj(i -> "key" + i)
-                .filter(candidate -> replicasFit.test(script.a.process().replicasOf(candidate)))
+                .filter(candidate -> replicasMatch.test(script.a.process().replicasOf(candidate)))
                 .findFirst()
                 .orElseThrow();
     }
@@ -59,28 +59,28 @@ class VouchingSchedulesTest {
 
     private Map<String, byte[]> filesFromBeforePurge() {
         script.put(key, "v");
-        script.pass(1);
-        Map<String, byte[]> files = script.a.backup();
+        script.advanceSeconds(1);
+        Map<String, byte[]> files = script.a.copyFiles();
         script.delete(key);
-        script.within(150, "the purge", () -> script.isPurged(key));
+        script.awaitWithin(150, "the purge", () -> script.isPurged(key));
         return files;
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"lww", "siblings"})
     void key_is_served_after_a_power_cut_as_soon_as_a_quorum_of_its_replicas_is_back(String policy) {
-        found("{'conflicts':'" + policy + "'}");
+        bootstrap("{'conflicts':'" + policy + "'}");
         script.write(key, "v", policy.equals("lww") ? PurgeScript.IF_ABSENT : RequestOptions.NONE);
-        script.pass(1);
+        script.advanceSeconds(1);
         script.cluster.running().forEach(SimNode::losePower);
 
         script.a.start();
         script.b.start();
-        script.pass(5);
+        script.advanceSeconds(5);
 
         long deadline = script.cluster.time().nowNanos() + 2 * PurgeScript.SECOND;
-        Future<ReadAnswer> read =
-                script.ask(script.a, new CoordinatorMessages.Read(new ReadRequest(key, RequestOptions.NONE, deadline)));
+        Future<ReadAnswer> read = script.request(
+                script.a, new CoordinatorMessages.Read(new ReadRequest(key, RequestOptions.NONE, deadline)));
         assertSucceeded(read);
         assertThat(Versions.text(read.result().versioned())).isEqualTo("v");
         script.write(key, "w", policy.equals("lww") ? PurgeScript.IF_PRESENT : RequestOptions.NONE);
@@ -88,74 +88,78 @@ class VouchingSchedulesTest {
 
     @Test
     void key_is_not_purged_while_one_of_its_replicas_could_vouch_for_the_old_files_of_another() {
-        found("{}");
+        bootstrap("{}");
         script.write(key, "v", PurgeScript.IF_ABSENT);
-        script.cut(script.a, script.b, true);
+        script.setPartitioned(script.a, script.b, true);
         script.delete(key);
 
-        script.pass(60);
+        script.advanceSeconds(60);
 
         assertThat(script.isPurged(key)).isFalse();
     }
 
     @Test
     void members_that_missed_the_purge_cannot_vouch_in_a_cluster_that_has_shrunk_although_the_node_restarts() {
-        found("{}");
+        bootstrap("{}");
         fifth.kill();
         sixth.kill();
         Map<String, byte[]> files = filesFromBeforePurge();
         script.a.kill();
         script.start(fifth, sixth);
-        script.ask(script.b, new CoordinatorMessages.Leave(fourth.id(), true));
-        script.pass(10);
+        script.request(script.b, new CoordinatorMessages.Leave(fourth.id(), true));
+        script.advanceSeconds(10);
         List<SimNode> witnesses = List.of(script.b, script.c, fourth);
-        witnesses.forEach(witness -> script.cut(script.a, witness, true));
+        witnesses.forEach(witness -> script.setPartitioned(script.a, witness, true));
         script.a.restore(files, false);
 
         for (int start = 1; start <= 2; start++) {
             script.a.start();
-            script.pass(5);
-            assertThat(refusesReads(script.a)).as("the refusal at start %d", start).isTrue();
+            script.advanceSeconds(5);
+            assertThat(refusesReads(script.a))
+                    .as("the refusal at start %d", start)
+                    .isTrue();
             script.a.kill();
         }
 
         script.cluster.network().healAll();
         script.start(script.a);
-        script.pass(15);
-        assertThat(script.copies(key)).isEmpty();
+        script.advanceSeconds(15);
+        assertThat(script.storedValues(key)).isEmpty();
     }
 
     @Test
     void node_that_stops_right_after_saving_a_later_member_list_still_doubts_its_files() {
-        found("{}");
+        bootstrap("{}");
         fifth.kill();
         sixth.kill();
         Map<String, byte[]> files = filesFromBeforePurge();
         script.a.kill();
         script.start(fifth, sixth);
-        script.ask(script.b, new CoordinatorMessages.Leave(fourth.id(), true));
-        script.pass(10);
+        script.request(script.b, new CoordinatorMessages.Leave(fourth.id(), true));
+        script.advanceSeconds(10);
         script.a.restore(files, false);
         startWithLaterListAndNoVoucher();
         script.a.losePower();
 
-        Stream.of(fifth, sixth).forEach(skipped -> script.cut(script.a, skipped, false));
+        Stream.of(fifth, sixth).forEach(skipped -> script.setPartitioned(script.a, skipped, false));
         script.a.start();
-        script.pass(5);
+        script.advanceSeconds(5);
 
-        assertThat(refusesReads(script.a)).as("the refusal to serve its old files").isTrue();
+        assertThat(refusesReads(script.a))
+                .as("the refusal to serve its old files")
+                .isTrue();
         script.cluster.network().healAll();
         script.start();
-        script.pass(15);
-        assertThat(script.copies(key)).isEmpty();
+        script.advanceSeconds(15);
+        assertThat(script.storedValues(key)).isEmpty();
     }
 
     @Test
     void doubt_that_was_saved_with_a_later_member_list_ends_when_the_members_vouch() {
-        found("{}");
+        bootstrap("{}");
         script.a.kill();
-        script.ask(script.b, new CoordinatorMessages.Leave(fourth.id(), true));
-        script.pass(10);
+        script.request(script.b, new CoordinatorMessages.Leave(fourth.id(), true));
+        script.advanceSeconds(10);
         startWithLaterListAndNoVoucher();
         script.cluster.network().healAll();
         script.start();
@@ -168,32 +172,31 @@ class VouchingSchedulesTest {
     }
 
     private void startWithLaterListAndNoVoucher() {
-        script.cluster.running().forEach(other -> script.cut(script.a, other, true));
+        script.cluster.running().forEach(other -> script.setPartitioned(script.a, other, true));
         script.a.start();
-        script.within(30, "the start", script.a::isUp);
-        assertSucceeded(script.ask(
-                                script.a,
-                                new CoordinatorMessages.Learn(script.b.process().topology())));
+        script.awaitWithin(30, "the start", script.a::isUp);
+        assertSucceeded(script.request(
+                script.a, new CoordinatorMessages.Learn(script.b.process().topology())));
     }
 
     @Test
     void check_of_old_files_needs_no_unrelated_member_although_the_replicas_have_restarted() {
-        found("{}");
+        bootstrap("{}");
         sixth.kill();
         Map<String, byte[]> files = filesFromBeforePurge();
         // A crash would bring the tombstone back, which needs no witness.
         Stream.of(script.a, script.b, script.c).forEach(SimNode::stop);
-        script.pass(2);
+        script.advanceSeconds(2);
         script.a.restore(files, false);
         script.start(script.b, script.c);
 
         script.a.start();
-        script.pass(2);
-        script.within(30, "the end of the check", () -> !refusesReads(script.a));
+        script.advanceSeconds(2);
+        script.awaitWithin(30, "the end of the check", () -> !refusesReads(script.a));
 
-        assertThat(script.copies(key)).isEmpty();
+        assertThat(script.storedValues(key)).isEmpty();
         assertThat(script.cluster.coverage().times("old files checked")).isOne();
-        assertThat(script.a.backup().keySet()).anyMatch(file -> file.startsWith("set-aside-"));
+        assertThat(script.a.copyFiles().keySet()).anyMatch(file -> file.startsWith("set-aside-"));
         assertThat(script.b
                         .process()
                         .coordinator()
@@ -205,20 +208,20 @@ class VouchingSchedulesTest {
 
     @Test
     void all_tombstones_are_held_back_while_a_check_of_old_files_waits_for_a_dead_replica() {
-        found("{}");
-        String other = keyWhose(
+        bootstrap("{}");
+        String other = findKey(
                 ids -> ids.contains(script.b.id()) && !ids.contains(script.a.id()) && !ids.contains(script.c.id()));
         Map<String, byte[]> files = filesFromBeforePurge();
         script.c.kill();
         script.a.kill();
         script.a.restore(files, false);
         script.a.start();
-        script.pass(5);
+        script.advanceSeconds(5);
 
         script.write(script.b, other, null, RequestOptions.NONE);
-        script.pass(90);
+        script.advanceSeconds(90);
 
         assertThat(script.b.process().coordinator().purges().heldBackBytes())
-                .isEqualTo(script.b.held(other).line().length);
+                .isEqualTo(script.b.storedRecord(other).line().length);
     }
 }

@@ -9,15 +9,15 @@ import java.util.Locale;
 import java.util.Random;
 
 /**
- * One entry of a fault schedule, which {@link FaultPlayer} injects and later heals. Its string form is part of the trace hash.
+ * One entry of a fault schedule, which {@link FaultInjector} injects and later heals. Its string form is part of the trace hash.
  *
  * @param atMillis when the fault starts, relative to the start of the workload
- * @param forMillis how long it lasts
+ * @param durationMillis how long it lasts
  * @param node the zero-based index of the affected node
  * @param other the receiving node of a link fault, or the member that {@link Kind#LEAVE} removes
  * @param amount a number from 0 to 999, which each kind interprets as its severity or variant
  */
-public record Fault(Kind kind, long atMillis, long forMillis, int node, int other, int amount) {
+public record Fault(Kind kind, long atMillis, long durationMillis, int node, int other, int amount) {
     /** The kinds of fault. Reordering them changes the schedule of every seed. */
     public enum Kind {
         /** A link drops up to 30% of its messages. */
@@ -78,23 +78,23 @@ public record Fault(Kind kind, long atMillis, long forMillis, int node, int othe
         CLOCK_HOURS_OFF
     }
 
-    private static final int MAX = 14;
+    private static final int MAX_FAULTS = 14;
     private static final int WRONG_CLOCKS = 4;
     private static final int MAX_LOST_DISKS = 2;
 
     /** Draws a random fault schedule for a run of about the given duration. */
-    public static List<Fault> draw(Random random, SimSettings settings, long lengthMillis) {
+    public static List<Fault> draw(Random random, SimSettings settings, long runMillis) {
         Kind[] kinds = EnumSet.range(Kind.LOSS, Kind.LEAVE).toArray(Kind[]::new);
-        return draw(random, settings, lengthMillis, random.nextInt(MAX + 1), kinds);
+        return draw(random, settings, runMillis, random.nextInt(MAX_FAULTS + 1), kinds);
     }
 
     /**
      * Draws a schedule in which one clock at a time is hours off, because a majority of wrong clocks would define the cluster's time. It
      * has no partitions, because a node that starts in isolation can only trust its own clock.
      */
-    public static List<Fault> drawWrongClocks(Random random, SimSettings settings, long lengthMillis) {
-        List<Fault> faults = draw(random, settings, lengthMillis, 3, Kind.DUPLICATION, Kind.REORDERING, Kind.SLOW_DISK);
-        long turnMillis = lengthMillis / WRONG_CLOCKS;
+    public static List<Fault> drawWrongClocks(Random random, SimSettings settings, long runMillis) {
+        List<Fault> faults = draw(random, settings, runMillis, 3, Kind.DUPLICATION, Kind.REORDERING, Kind.SLOW_DISK);
+        long turnMillis = runMillis / WRONG_CLOCKS;
         for (int i = 0; i < WRONG_CLOCKS; i++) {
             int node = random.nextInt(settings.nodes());
             // Each run has all four cases: ahead and behind, with and without a restart.
@@ -108,12 +108,12 @@ public record Fault(Kind kind, long atMillis, long forMillis, int node, int othe
      * Draws a schedule with extra faults that stress Paxos and voter lists. It has no rollbacks, which would make an acceptor forget its
      * promises, and leaves at least one disk intact.
      */
-    public static List<Fault> drawForRounds(Random random, SimSettings settings, long lengthMillis) {
-        List<Fault> faults = draw(random, settings, lengthMillis);
+    public static List<Fault> drawForPaxos(Random random, SimSettings settings, long runMillis) {
+        List<Fault> faults = draw(random, settings, runMillis);
         faults.addAll(draw(
                 random,
                 settings,
-                lengthMillis,
+                runMillis,
                 4,
                 Kind.LOSS,
                 Kind.REORDERING,
@@ -121,7 +121,7 @@ public record Fault(Kind kind, long atMillis, long forMillis, int node, int othe
                 Kind.CRASH_LOOP,
                 Kind.CLOCK_SKEW));
         faults.addAll(draw(
-                random, settings, lengthMillis, random.nextInt(5), Kind.JOIN, Kind.LEAVE, Kind.EMPTY_DISK, Kind.SPLIT));
+                random, settings, runMillis, random.nextInt(5), Kind.JOIN, Kind.LEAVE, Kind.EMPTY_DISK, Kind.SPLIT));
         faults.removeIf(fault -> fault.kind == Kind.OLD_DISK);
         faults.removeAll(faults.stream()
                 .filter(fault -> fault.kind == Kind.EMPTY_DISK || fault.kind == Kind.BIT_FLIP)
@@ -131,12 +131,12 @@ public record Fault(Kind kind, long atMillis, long forMillis, int node, int othe
     }
 
     /** Draws the given number of faults from the given kinds, sorted by start time. */
-    public static List<Fault> draw(Random random, SimSettings settings, long lengthMillis, int count, Kind... kinds) {
+    public static List<Fault> draw(Random random, SimSettings settings, long runMillis, int count, Kind... kinds) {
         List<Fault> faults = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             faults.add(new Fault(
                     kinds[random.nextInt(kinds.length)],
-                    (long) (random.nextDouble() * lengthMillis),
+                    (long) (random.nextDouble() * runMillis),
                     100 + (long) (Math.pow(random.nextDouble(), 2) * 8_000),
                     random.nextInt(settings.nodes()),
                     random.nextInt(settings.nodes()),
@@ -153,7 +153,7 @@ public record Fault(Kind kind, long atMillis, long forMillis, int node, int othe
                 "%s at %.3f s for %.3f s, %s/%s, amount %d",
                 kind,
                 atMillis / 1e3,
-                forMillis / 1e3,
+                durationMillis / 1e3,
                 SimSettings.id(node),
                 SimSettings.id(other),
                 amount);

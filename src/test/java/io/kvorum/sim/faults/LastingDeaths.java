@@ -42,7 +42,7 @@ public record LastingDeaths(
     private static final int KEYS = 30;
 
     private static final List<Kind> DEATHS = List.of(Kind.KILL, Kind.POWER_LOSS, Kind.PAUSE, Kind.CUT_OFF);
-    private static final Kind[] PASSING = {
+    private static final Kind[] TRANSIENT_FAULTS = {
         Kind.LOSS,
         Kind.DUPLICATION,
         Kind.REORDERING,
@@ -68,9 +68,9 @@ public record LastingDeaths(
 
     /** Derives a plan from the seed. Only one in five has 8 to 12 founders, because their pings are slow to simulate. */
     public static LastingDeaths draw(long seed, SimSettings drawn) {
-        Random random = new Random(seed * Upgrade.SPREAD + 8);
-        int fewest = drawn.spec().n() + 1;
-        int nodes = random.nextInt(5) == 0 ? 8 + random.nextInt(5) : fewest + random.nextInt(3);
+        Random random = new Random(seed * Upgrade.SEED_MULTIPLIER + 8);
+        int minNodes = drawn.spec().n() + 1;
+        int nodes = random.nextInt(5) == 0 ? 8 + random.nextInt(5) : minNodes + random.nextInt(3);
         nodes = Math.max(4, nodes);
         SimSettings settings = drawn.purging().sized(nodes, SPARE_NODES, CALLS_PER_CLIENT * drawn.clients());
         List<Integer> order = new ArrayList<>(IntStream.range(0, nodes).boxed().toList());
@@ -85,7 +85,8 @@ public record LastingDeaths(
                         node,
                         0))
                 .toList();
-        List<Fault> others = Fault.draw(random, settings, settings.lengthMillis(), random.nextInt(6), PASSING);
+        List<Fault> others =
+                Fault.draw(random, settings, settings.durationMillis(), random.nextInt(6), TRANSIENT_FAULTS);
         others.removeIf(fault -> dead.contains(fault.node()));
         for (int joins = random.nextInt(SPARE_NODES + 1); joins > 0; joins--) {
             others.add(new Fault(Kind.JOIN, 4_000 + random.nextInt(joins == 1 ? 6_000 : 26_000), 0, 0, 0, 0));
@@ -116,41 +117,42 @@ public record LastingDeaths(
      *
      * @return the check to run after the workload, and before the faults are healed
      */
-    public Runnable play(SimCluster cluster, FaultPlayer player, Random random) {
+    public Runnable start(SimCluster cluster, FaultInjector injector, Random random) {
         for (int seconds = 0; !cluster.haveAllCleanedUp(); seconds++) {
             if (seconds == 2 * settings.keepSeconds()) {
                 throw new Violation(Promise.ROOM_COMES_BACK, "The founders do not report their cleanups");
             }
-            cluster.time().run(SECOND);
+            cluster.time().advance(SECOND);
         }
-        Ring founded = cluster.nodes()
+        Ring initialRing = cluster.nodes()
                 .get(0)
                 .process()
                 .coordinator()
                 .members()
                 .membership()
                 .ring();
-        player.play(deaths);
-        player.play(others);
+        injector.scheduleFaults(deaths);
+        injector.scheduleFaults(others);
         SimClient client = new SimClient(cluster, "archivist", random);
         for (int i = 0; i < KEYS; i++) {
             String key = "archive" + i;
-            player.after(100L * i, () -> Rollback.write(cluster, client, key, key, random));
-            player.after(DEATH_MILLIS + 4_000 + 300L * i, () -> Rollback.write(cluster, client, key, null, random));
+            injector.schedule(100L * i, () -> Rollback.write(cluster, client, key, key, random));
+            injector.schedule(
+                    DEATH_MILLIS + 4_000 + 300L * i, () -> Rollback.write(cluster, client, key, null, random));
         }
         Map<String, byte[]> files = new HashMap<>();
         SimNode node = cluster.nodes().get(subject);
-        player.after(DEATH_MILLIS - 1, () -> files.putAll(node.backup()));
+        injector.schedule(DEATH_MILLIS - 1, () -> files.putAll(node.copyFiles()));
         return () -> {
-            requirePurges(cluster, founded);
+            requirePurges(cluster, initialRing);
             if (twist == Twist.ROLLBACK || twist == Twist.ROLLBACK_AFTER_LEAVE) {
-                rollBack(cluster, player, files, random);
+                rollBack(cluster, injector, files, random);
             }
         };
     }
 
     /** The members that missed the purges must not let the node serve a purged value, even if it starts twice. */
-    private void rollBack(SimCluster cluster, FaultPlayer player, Map<String, byte[]> files, Random random) {
+    private void rollBack(SimCluster cluster, FaultInjector injector, Map<String, byte[]> files, Random random) {
         SimNode node = cluster.nodes().get(subject);
         List<SimNode> dead =
                 deaths.stream().map(death -> cluster.nodes().get(death.node())).toList();
@@ -158,29 +160,30 @@ public record LastingDeaths(
                 .filter(other -> other.isUp() && other != node && !dead.contains(other))
                 .toList();
         List<String> purged = cluster.history().keys().stream()
-                .filter(key -> node.held(key) == null && witnesses.stream().allMatch(other -> other.held(key) == null))
+                .filter(key -> node.storedRecord(key) == null
+                        && witnesses.stream().allMatch(other -> other.storedRecord(key) == null))
                 .filter(key -> key.startsWith("archive"))
                 .toList();
         node.kill();
-        node.leaveDown();
+        node.disableAutoRestart();
         node.restore(files, false);
         cluster.network().healAll();
         dead.forEach(SimNode::resume);
         dead.forEach(SimNode::start);
-        cluster.time().run(5 * SECOND);
+        cluster.time().advance(5 * SECOND);
         if (twist == Twist.ROLLBACK_AFTER_LEAVE) {
             int leaver = cluster.nodes().indexOf(witnesses.get(random.nextInt(witnesses.size())));
-            player.begin(new Fault(Kind.LEAVE, 0, 0, leaver, leaver, 0));
-            cluster.time().run(5 * SECOND);
+            injector.inject(new Fault(Kind.LEAVE, 0, 0, leaver, leaver, 0));
+            cluster.time().advance(5 * SECOND);
         }
         for (SimNode witness : witnesses) {
-            cluster.network().link(node.id(), witness.id()).cut = true;
-            cluster.network().link(witness.id(), node.id()).cut = true;
+            cluster.network().link(node.id(), witness.id()).partitioned = true;
+            cluster.network().link(witness.id(), node.id()).partitioned = true;
         }
         for (int starts = 1 + random.nextInt(2); starts > 0; starts--) {
             node.kill();
             node.start();
-            cluster.time().run(4 * SECOND);
+            cluster.time().advance(4 * SECOND);
             purged.forEach(key -> requireNotServed(node, key));
         }
         cluster.coverage().count("old files beside members that were dead");
@@ -188,8 +191,13 @@ public record LastingDeaths(
 
     private static void requireNotServed(SimNode node, String key) {
         if (node.isUp()
-                && !node.state(key).values().isEmpty()
-                && node.process().coordinator().members().readGate().refusal(key).isEmpty()) {
+                && !node.storedState(key).values().isEmpty()
+                && node.process()
+                        .coordinator()
+                        .members()
+                        .readGate()
+                        .refusal(key)
+                        .isEmpty()) {
             throw new Violation(Promise.NO_DELETE_UNDONE, node.id() + " serves " + key + " from its old files");
         }
     }
@@ -198,21 +206,22 @@ public record LastingDeaths(
      * Requires that all tombstones are purged whose keys no dead member can hold. Joins only take keys away from a member, so the initial
      * ring tells which those are. Keys of a node that left without a move are exempt, because their purge needs all members.
      */
-    private void requirePurges(SimCluster cluster, Ring founded) {
+    private void requirePurges(SimCluster cluster, Ring initialRing) {
         List<String> dead =
                 deaths.stream().map(death -> SimSettings.id(death.node())).toList();
-        List<String> free = cluster.history().keys().stream()
-                .filter(key -> Collections.disjoint(founded.replicas(key).nodes(), dead))
-                .filter(key -> twist != Twist.LEAVE || !founded.replicas(key).contains(SimSettings.id(subject)))
+        List<String> purgeable = cluster.history().keys().stream()
+                .filter(key -> Collections.disjoint(initialRing.replicas(key).nodes(), dead))
+                .filter(key ->
+                        twist != Twist.LEAVE || !initialRing.replicas(key).contains(SimSettings.id(subject)))
                 .toList();
         long purged = cluster.coverage().times("tombstones purged");
-        for (int seconds = 0; !tombstones(cluster, free).isEmpty(); seconds += 2) {
+        for (int seconds = 0; !tombstones(cluster, purgeable).isEmpty(); seconds += 2) {
             if (seconds > 4 * settings.keepSeconds()) {
                 cluster.history().verify();
                 throw new Violation(
-                        Promise.ROOM_COMES_BACK, dead + " never held, but hold back " + tombstones(cluster, free));
+                        Promise.ROOM_COMES_BACK, dead + " never held, but hold back " + tombstones(cluster, purgeable));
             }
-            cluster.time().run(2 * SECOND);
+            cluster.time().advance(2 * SECOND);
         }
         if (cluster.coverage().times("tombstones purged") > purged) {
             cluster.coverage().count("purged beside a dead member");
@@ -222,7 +231,7 @@ public record LastingDeaths(
     private static List<Record> tombstones(SimCluster cluster, List<String> keys) {
         return cluster.nodes().stream()
                 .filter(node -> node.isUp() && node.process().topology().isMember(node.id()))
-                .flatMap(node -> keys.stream().map(node::held))
+                .flatMap(node -> keys.stream().map(node::storedRecord))
                 .filter(record -> record != null && record.versioned().values().isEmpty())
                 .toList();
     }

@@ -34,7 +34,7 @@ public record Rollback(
     /** Makes the run long enough for a value to be written, copied, deleted and purged. */
     private static final int CALLS_PER_CLIENT = 120;
 
-    private static final long PUT_BACK_MILLIS = 105_000;
+    private static final long RESTORE_AT_MILLIS = 105_000;
 
     /** The number of keys that are written once, to fill the small node. Every second one is deleted later. */
     private static final int KEYS = 16;
@@ -58,7 +58,7 @@ public record Rollback(
 
     /** Derives a plan from the seed. Only multiples of three have a rollback, so {@code seed / 3} selects the extent. */
     public static Rollback draw(long seed, SimSettings drawn) {
-        Random random = new Random(seed * Upgrade.SPREAD + 7);
+        Random random = new Random(seed * Upgrade.SEED_MULTIPLIER + 7);
         Extent extent = Extent.values()[(int) (seed / 3 % Extent.values().length)];
         int nodes = Math.min(MAX_NODES, drawn.nodes());
         SimSettings settings = drawn.purging().sized(nodes, SPARE_NODES, CALLS_PER_CLIENT * drawn.clients());
@@ -80,7 +80,7 @@ public record Rollback(
                     : order.subList(0, 2 + random.nextInt(nodes - 2));
             int withinMillis = List.of(3_000, 20_000, 90_000).get(random.nextInt(3));
             reverted.forEach(node -> copies.add(
-                    new Copy(node, PUT_BACK_MILLIS - 8_000 - random.nextInt(withinMillis), downMillis(random))));
+                    new Copy(node, RESTORE_AT_MILLIS - 8_000 - random.nextInt(withinMillis), downMillis(random))));
         }
         // A full node would never finish taking over from those that are replaced.
         boolean hasFullNode = extent != Extent.ONE_AFTER_REPLACEMENTS && random.nextBoolean();
@@ -94,7 +94,7 @@ public record Rollback(
 
     /** Replaces these founders shortly before the rollback, so that the new machines have seen few purges or none. */
     private static void replace(List<Integer> founders, List<Fault> faults, Random random) {
-        long atMillis = PUT_BACK_MILLIS - 8_000L * founders.size();
+        long atMillis = RESTORE_AT_MILLIS - 8_000L * founders.size();
         int joined = 0;
         for (int founder : founders) {
             if (joined < SPARE_NODES && random.nextBoolean()) {
@@ -116,27 +116,27 @@ public record Rollback(
     }
 
     /** Schedules the writes, copies and restores. A node that had not joined when its copy was due is left alone. */
-    public void play(SimCluster cluster, FaultPlayer player, Random random) {
+    public void start(SimCluster cluster, FaultInjector injector, Random random) {
         SimClient client = new SimClient(cluster, "archivist", random);
         for (int i = 0; i < KEYS; i++) {
             String key = "archive" + i;
-            player.after(500L * i, () -> write(cluster, client, key, key + ".".repeat(400), random));
+            injector.schedule(500L * i, () -> write(cluster, client, key, key + ".".repeat(400), random));
             if (i % 2 == 0) {
-                player.after(DELETE_MILLIS + 100L * i, () -> write(cluster, client, key, null, random));
+                injector.schedule(DELETE_MILLIS + 100L * i, () -> write(cluster, client, key, null, random));
             }
         }
         for (Copy copy : copies) {
             SimNode node = cluster.nodes().get(copy.node());
-            player.after(copy.atMillis(), () -> {
-                Map<String, byte[]> files = node.backup();
+            injector.schedule(copy.atMillis(), () -> {
+                Map<String, byte[]> files = node.copyFiles();
                 if (!keepsIncarnations) {
                     files.remove("lives.json");
                 }
                 if (files.containsKey("cluster.json")) {
                     cluster.trace("copy", node.id());
-                    player.after(
-                            PUT_BACK_MILLIS - copy.atMillis(),
-                            () -> player.replaceDisk(node, copy.downMillis(), () -> putBack(cluster, node, files)));
+                    injector.schedule(
+                            RESTORE_AT_MILLIS - copy.atMillis(),
+                            () -> injector.replaceDisk(node, copy.downMillis(), () -> restore(cluster, node, files)));
                 }
             });
         }
@@ -151,7 +151,7 @@ public record Rollback(
     }
 
     /** Restores a copy. If it has {@code lives.json}, or other disks roll back too, the loss of the last writes may be undetectable. */
-    private void putBack(SimCluster cluster, SimNode node, Map<String, byte[]> files) {
+    private void restore(SimCluster cluster, SimNode node, Map<String, byte[]> files) {
         cluster.coverage().count("rollback of " + extent);
         node.restore(files, keepsIncarnations || copies.size() > 1);
     }

@@ -17,10 +17,10 @@ class ClusterIdSchedulesTest {
 
     /** Lets gossip settle, asserts that these nodes have the same cluster id, and returns it. */
     private String agreedBy(int... nodes) {
-        script.pass(5_000);
+        script.advance(5_000);
         List<String> ids = Arrays.stream(nodes)
-                .mapToObj(at ->
-                        script.must(at, new CoordinatorMessages.GetCluster()).topology())
+                .mapToObj(at -> script.requestOrFail(at, new CoordinatorMessages.GetCluster())
+                        .topology())
                 .map(topology -> ClusterId.of(topology).orElseThrow())
                 .distinct()
                 .toList();
@@ -29,8 +29,8 @@ class ClusterIdSchedulesTest {
     }
 
     @Test
-    void the_id_outlasts_a_loss_of_power_and_all_founders() {
-        script.kill(1, 2, 3);
+    void cluster_id_survives_a_power_loss_and_the_replacement_of_all_founders() {
+        script.crash(1, 2, 3);
         script.start(1, 2, 3);
         script.start(4, 5, 6);
         script.awaitVoters(1, 2, 3, 4, 5, 6);
@@ -39,8 +39,8 @@ class ClusterIdSchedulesTest {
     }
 
     @Test
-    void nodes_that_start_over_have_another_id_until_a_survivor_returns() {
-        script.kill(1, 2, 3);
+    void wiped_nodes_use_a_new_cluster_id_until_a_survivor_returns() {
+        script.crash(1, 2, 3);
         script.node(2).wipe();
         script.node(3).wipe();
         script.start(2, 3);

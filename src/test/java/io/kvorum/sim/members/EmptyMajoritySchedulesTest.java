@@ -18,7 +18,7 @@ class EmptyMajoritySchedulesTest {
     private final MemberScript script = MemberScript.beforeFirstStart();
 
     /** Returns whether node2 and node3 both return the value. A read may fail, but fails the test if it finds no value. */
-    private boolean bothFindTheKey() {
+    private boolean bothReadTheKey() {
         boolean found = true;
         for (int at = 2; at <= 3; at++) {
             String read = script.node(at).isUp() ? script.read(at, "x", RequestOptions.NONE) : "down";
@@ -32,8 +32,8 @@ class EmptyMajoritySchedulesTest {
         script.start(1, 2, 3);
         script.awaitVoters(1, 2, 3);
         assertThat(script.put(1, "x", "1")).isEqualTo("written");
-        script.pass(1_000);
-        script.kill(2, 3);
+        script.advance(1_000);
+        script.crash(2, 3);
         script.node(2).wipe();
         script.node(3).wipe();
     }
@@ -41,8 +41,8 @@ class EmptyMajoritySchedulesTest {
     private void startEmptyNodes() {
         script.node(2).start();
         script.node(3).start();
-        script.pass(40_000);
-        assertThat(bothFindTheKey()).isFalse();
+        script.advance(40_000);
+        assertThat(bothReadTheKey()).isFalse();
     }
 
     /** Node1 has no configured peers. Until it has saved its topology, it looks as new as the two nodes that list it as a peer. */
@@ -59,42 +59,42 @@ class EmptyMajoritySchedulesTest {
         script.node(1).slowDisk(2_000_000_000L);
         script.start(1);
         script.node(1).slowDisk(0);
-        script.until("a write", () -> "written".equals(script.put(1, "x", "1")));
+        script.await("a write", () -> "written".equals(script.put(1, "x", "1")));
 
-        script.until("the key at both", this::bothFindTheKey);
+        script.await("the key at both", this::bothReadTheKey);
         script.awaitVoters(1, 2, 3);
     }
 
     @Test
-    void a_peer_that_is_too_busy_to_answer_is_waited_for() {
+    void empty_nodes_wait_for_a_paused_peer() {
         writeAndLoseTwoDisks();
         script.node(1).pause();
         startEmptyNodes();
 
         script.node(1).resume();
-        script.until("the key at both", this::bothFindTheKey);
+        script.await("the key at both", this::bothReadTheKey);
     }
 
     @Test
-    void a_survivor_that_is_down_is_waited_for_where_all_founders_are_needed() {
+    void empty_nodes_wait_for_a_crashed_survivor_when_all_founders_are_required() {
         writeAndLoseTwoDisks();
-        script.kill(1);
+        script.crash(1);
         script.configure(2, ALL_FOUNDERS);
         script.configure(3, ALL_FOUNDERS);
         startEmptyNodes();
 
         script.start(1);
-        script.until("the key at both", this::bothFindTheKey);
+        script.await("the key at both", this::bothReadTheKey);
     }
 
     @Test
-    void new_nodes_that_name_each_other_in_a_circle_do_not_wait_for_ever() {
+    void circular_peer_lists_do_not_deadlock_the_bootstrap() {
         for (int number = 1; number <= 3; number++) {
             String next = script.node(number % 3 + 1).id();
             JsonArray peers = JsonArray.of(JsonObject.of("id", next, "address", SimSettings.address(next)));
             script.configure(number, JsonObject.of("cluster", JsonObject.of("peers", peers)));
         }
         script.start(1, 2, 3);
-        script.until("a write", () -> "written".equals(script.put(1, "x", "1")));
+        script.await("a write", () -> "written".equals(script.put(1, "x", "1")));
     }
 }

@@ -35,7 +35,7 @@ class LevelSchedulesTest {
     void node_that_restarted_and_never_hears_of_its_removal_hands_over_its_keys(SimBuild older) {
         writeOnlyAtNode4(older);
         script.drop("4>. .*|.>4 .*");
-        script.kill(4);
+        script.crash(4);
         script.start(4);
         removeNode4();
         script.drop("");
@@ -45,23 +45,23 @@ class LevelSchedulesTest {
     }
 
     private void writeOnlyAtNode4(SimBuild build) {
-        script.node(4).exchange(build);
+        script.node(4).installBuild(build);
         script.start(1, 2, 3, 4);
-        script.pass(2_000);
+        script.advance(2_000);
         script.drop("4>. replicate|.>4 fetch");
         assertThat(script.put(4, key, "value")).isEqualTo("written");
     }
 
     private void removeNode4() {
         script.leave(1, 4);
-        script.pass(2_000);
+        script.advance(2_000);
         assertThat(script.node(1).process().level()).isEqualTo(SimBuild.HIGHEST);
-        assertThat(script.node(1).held(key)).isNull();
+        assertThat(script.node(1).storedRecord(key)).isNull();
     }
 
     private void assertKeyArrives() {
-        script.until("all members hold their keys", () -> IntStream.rangeClosed(1, 3)
+        script.await("all members hold their keys", () -> IntStream.rangeClosed(1, 3)
                 .noneMatch(at -> script.node(at).process().isReceiving()));
-        assertThat(script.node(1).state(key).values()).hasSize(1);
+        assertThat(script.node(1).storedState(key).values()).hasSize(1);
     }
 }

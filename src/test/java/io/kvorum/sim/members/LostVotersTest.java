@@ -35,39 +35,41 @@ class LostVotersTest {
 
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
-    void all_disks_go_back_to_different_moments(int nodes) {
+    void confirmation_is_advised_after_all_disks_roll_back_to_different_times(int nodes) {
         int[] all = IntStream.rangeClosed(1, nodes).toArray();
         startWithValue(nodes);
         List<Map<String, byte[]>> snapshots = new ArrayList<>();
         for (int at : all) {
-            snapshots.add(script.node(at).backup());
+            snapshots.add(script.node(at).copyFiles());
             for (int writer : all) {
                 assertThat(script.put(writer, script.keyOf(nodes, at), "v")).isEqualTo("written");
             }
-            script.pass(7_000);
+            script.advance(7_000);
         }
-        script.kill(all);
+        script.crash(all);
         Arrays.stream(all).forEach(at -> script.node(at).restore(snapshots.get(at - 1), false));
         script.start(all);
 
-        script.until("all ask for it", () -> Arrays.stream(all)
-                .allMatch(at -> watch(at).awaitsConfirmation()));
+        script.await("all ask for it", () -> Arrays.stream(all)
+                .allMatch(at -> voterMonitor(at).awaitsConfirmation()));
         assertThat(script.status(1).detail()).contains("were started on empty or old files. To recover");
         assertEveryRefusalNamesTheRemedy(KEY, all);
         assertConfirmationHelps(KEY, all);
     }
 
     @Test
-    void two_of_five_disks_are_lost_so_the_election_succeeds_but_some_keys_have_one_replica_left() {
+    void confirmation_is_advised_when_the_election_succeeds_but_some_keys_lost_their_majority() {
         script = MemberScript.of(5);
         String key = script.keyOf(5, 3, 4, 5);
         assertThat(script.create(1, key, "first")).isEqualTo("created");
-        script.kill(4, 5);
+        script.crash(4, 5);
         script.node(4).wipe();
         script.node(5).wipe();
         script.start(4, 5);
 
-        script.until("both ask for it", () -> watch(4).awaitsConfirmation() && watch(5).awaitsConfirmation());
+        script.await(
+                "both ask for it",
+                () -> voterMonitor(4).awaitsConfirmation() && voterMonitor(5).awaitsConfirmation());
         assertThat(script.status(1).state()).isEqualTo(VotingStatus.READY);
         assertEveryRefusalNamesTheRemedy(key, 1, 2, 3, 4, 5);
         assertConfirmationHelps(key, 1, 2, 3, 4, 5);
@@ -75,14 +77,14 @@ class LostVotersTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void one_disk_is_rebuilt_slowly(boolean somebodyHasLeft) {
-        startWithValue(somebodyHasLeft ? 4 : 3);
-        if (somebodyHasLeft) {
+    void confirmation_is_not_advised_during_a_slow_rebuild(boolean afterDeparture) {
+        startWithValue(afterDeparture ? 4 : 3);
+        if (afterDeparture) {
             script.leave(1, 4);
             script.awaitVoters(1, 2, 3);
-            script.kill(4);
+            script.crash(4);
         }
-        script.kill(3);
+        script.crash(3);
         script.node(3).wipe();
         script.drop(".* voters");
         script.start(3);
@@ -94,9 +96,9 @@ class LostVotersTest {
     }
 
     @Test
-    void one_disk_is_rebuilt_while_another_member_is_down() {
+    void confirmation_is_not_advised_during_a_rebuild_with_another_member_down() {
         startWithValue(3);
-        script.kill(2, 3);
+        script.crash(2, 3);
         script.node(3).wipe();
         script.start(3);
         assertThat(assertNoneAdvisesConfirmation(1, 3)).anyMatch(text -> text.contains("Start node2 if it is down"));
@@ -108,9 +110,9 @@ class LostVotersTest {
     }
 
     @Test
-    void dead_machine_is_replaced() {
+    void confirmation_is_not_advised_while_a_dead_node_is_being_replaced() {
         startWithValue(3);
-        script.kill(3);
+        script.crash(3);
         script.drop(".* reserved");
         script.leave(1, 3);
         script.join(1, 4);
@@ -123,7 +125,7 @@ class LostVotersTest {
         assertThat(script.create(1, KEY, "first")).isEqualTo("created");
     }
 
-    private VoterMonitor watch(int at) {
+    private VoterMonitor voterMonitor(int at) {
         return script.node(at).process().coordinator().paxos().voters();
     }
 
@@ -131,7 +133,7 @@ class LostVotersTest {
     private Set<String> assertNoneAdvisesConfirmation(int... nodes) {
         Set<String> shown = new HashSet<>();
         for (int millis = 0; millis < 6_000; millis += 5) {
-            script.pass(5);
+            script.advance(5);
             for (int at : nodes) {
                 VotingStatus status = script.status(at);
                 if (status != null && status.detail() != null) {
@@ -146,18 +148,18 @@ class LostVotersTest {
     /** Several clients contend at each node, as for a lock, so most of them time out in a queue. */
     private void assertEveryRefusalNamesTheRemedy(String key, int... nodes) {
         RequestOptions ifAbsent = RequestOptions.NONE.with(RequestFields.IF_NONE_MATCH, ETags.ANY);
-        List<Future<WriteAnswer>> answers = new ArrayList<>();
+        List<Future<WriteAnswer>> responses = new ArrayList<>();
         for (int at : nodes) {
             for (int client = 0; client < 3; client++) {
                 WriteRequest request = WriteRequest.put(key, Value.text("second"), ifAbsent, script.deadline());
-                answers.add(script.node(at)
+                responses.add(script.node(at)
                         .process()
                         .request(new CoordinatorMessages.Write(request), SimSettings.TIMEOUT_MILLIS));
             }
         }
-        script.until("all answers", () -> answers.stream().allMatch(Future::isComplete));
+        script.await("all answers", () -> responses.stream().allMatch(Future::isComplete));
         List<String> refusals = new ArrayList<>();
-        answers.forEach(answer -> refusals.add(String.valueOf(answer.cause())));
+        responses.forEach(response -> refusals.add(String.valueOf(response.cause())));
         Arrays.stream(nodes).forEach(at -> refusals.add(script.read(at, key)));
         assertThat(refusals).allSatisfy(text -> assertThat(text)
                 .containsOnlyOnce(CONFIRM)
@@ -168,7 +170,7 @@ class LostVotersTest {
         assertThat(script.confirm(1)).isEqualTo("confirmed");
         script.awaitVoters(nodes);
         for (int at : nodes) {
-            assertThat(watch(at).awaitsConfirmation()).isFalse();
+            assertThat(voterMonitor(at).awaitsConfirmation()).isFalse();
             assertThat(script.create(at, key, "second")).startsWith("precondition_failed");
             assertThat(script.read(at, key)).isEqualTo("first");
         }

@@ -55,7 +55,7 @@ public final class MemberScript {
     public static final String KEY = "lock";
 
     private static final long MILLI = 1_000_000;
-    private static final long PATIENCE_MILLIS = 60_000;
+    private static final long AWAIT_TIMEOUT_MILLIS = 60_000;
     private static final int NODES = 7;
     private static final int VNODES = 8;
     private static final int KEEP_SECONDS = 864_000;
@@ -90,7 +90,7 @@ public final class MemberScript {
                 KEEP_SECONDS,
                 0);
         cluster = new SimCluster(settings, builds, 1, Boolean.getBoolean("script.log") ? System.out::println : null);
-        cluster.network().holdBy((from, call, send) -> {
+        cluster.network().setInterceptor((from, call, send) -> {
             calls.add(call.path());
             String to = cluster.nodeAt(call.address()).id();
             return dropped.matcher(
@@ -143,13 +143,13 @@ public final class MemberScript {
     /** Starts the nodes, and waits until their coordinators are running. */
     public void start(int... numbers) {
         Arrays.stream(numbers).forEach(number -> node(number).start());
-        until("the start", () -> Arrays.stream(numbers)
+        await("the start", () -> Arrays.stream(numbers)
                 .allMatch(
                         number -> node(number).isUp() && node(number).process().coordinator() != null));
     }
 
     /** Cuts the power of the nodes. */
-    public void kill(int... numbers) {
+    public void crash(int... numbers) {
         Arrays.stream(numbers).forEach(number -> node(number).losePower());
     }
 
@@ -166,45 +166,42 @@ public final class MemberScript {
         return calls;
     }
 
-    public void join(int at, int who) {
-        String id = node(who).id();
-        must(at, new CoordinatorMessages.Join(new Member(id, SimSettings.address(id))));
+    public void join(int at, int target) {
+        String id = node(target).id();
+        requestOrFail(at, new CoordinatorMessages.Join(new Member(id, SimSettings.address(id))));
     }
 
-    public void leave(int at, int... who) {
-        ids(who).forEach(id -> must(at, new CoordinatorMessages.Leave(id, true)));
+    public void leave(int at, int... target) {
+        ids(target).forEach(id -> requestOrFail(at, new CoordinatorMessages.Leave(id, true)));
     }
 
     String confirm(int at) {
-        return text(ask(at, new CoordinatorMessages.Confirm()).map("confirmed"));
+        return describe(request(at, new CoordinatorMessages.Confirm()).map("confirmed"));
     }
 
     /** Writes the key if it is absent. Returns "created", or the failure. */
     public String create(int at, String key, String value) {
         RequestOptions ifAbsent = RequestOptions.NONE.with(RequestFields.IF_NONE_MATCH, ETags.ANY);
-        return text(write(at, key, value, ifAbsent).map("created"));
+        return describe(write(at, key, value, ifAbsent).map("created"));
     }
 
     public String delete(int at, String key) {
-        return text(ask(
-                        at,
-                        new CoordinatorMessages.Write(
-                                WriteRequest.delete(key, RequestOptions.NONE, deadline())))
-                .map("deleted"));
+        return describe(
+                request(at, new CoordinatorMessages.Write(WriteRequest.delete(key, RequestOptions.NONE, deadline())))
+                        .map("deleted"));
     }
 
     String put(int at, String key, String value) {
-        return text(write(at, key, value, RequestOptions.NONE).map("written"));
+        return describe(write(at, key, value, RequestOptions.NONE).map("written"));
     }
 
     String put(int at, String key, String value, RequestOptions options) {
-        return text(write(at, key, value, options).map("written"));
+        return describe(write(at, key, value, options).map("written"));
     }
 
     private Future<WriteAnswer> write(int at, String key, String value, RequestOptions options) {
-        return ask(
-                at,
-                new CoordinatorMessages.Write(WriteRequest.put(key, Value.text(value), options, deadline())));
+        return request(
+                at, new CoordinatorMessages.Write(WriteRequest.put(key, Value.text(value), options, deadline())));
     }
 
     /** Does a linearizable read. Returns the value, "absent", or the failure. */
@@ -213,36 +210,37 @@ public final class MemberScript {
     }
 
     String read(int at, String key, RequestOptions options) {
-        return text(ask(at, new CoordinatorMessages.Read(new ReadRequest(key, options, deadline())))
-                .map(answer -> answer.versioned().values().stream()
+        return describe(request(at, new CoordinatorMessages.Read(new ReadRequest(key, options, deadline())))
+                .map(response -> response.versioned().values().stream()
                         .map(one -> one.value().asText())
                         .findFirst()
                         .orElse("absent")));
     }
 
-    private static String text(Future<String> answer) {
-        return answer.cause() instanceof KvorumException failure
+    private static String describe(Future<String> response) {
+        return response.cause() instanceof KvorumException failure
                 ? failure.code().code() + ": " + failure.getMessage()
-                : answer.result();
+                : response.result();
     }
 
     /** Delivers one Paxos message directly to an acceptor, and returns whether it was granted. */
-    boolean takes(int at, PaxosMessage step) {
-        Vote vote = must(at, new CoordinatorMessages.CastVotes(List.of(step))).get(0);
+    boolean grants(int at, PaxosMessage step) {
+        Vote vote = requestOrFail(at, new CoordinatorMessages.CastVotes(List.of(step)))
+                .get(0);
         return vote instanceof Vote.Granted;
     }
 
-    public boolean votes(int at) {
-        return takes(at, new PaxosMessage.Read(list(at), KEY));
+    public boolean canVote(int at) {
+        return grants(at, new PaxosMessage.Read(voterListId(at), KEY));
     }
 
     /** Returns the id of the node's latest voter list. */
-    String list(int at) {
-        return lists(at).id(lists(at).last());
+    String voterListId(int at) {
+        return voterLists(at).id(voterLists(at).last());
     }
 
     /** Reads the voter lists from the node's disk. */
-    VoterLists lists(int at) {
+    VoterLists voterLists(int at) {
         byte[] file = node(at).disk().files().get("voters.json");
         try {
             return file == null ? VoterLists.NONE : VoterCodec.state(file).lists();
@@ -256,22 +254,22 @@ public final class MemberScript {
     }
 
     /** Waits until the current voter list on each of these nodes consists of exactly these nodes. */
-    void awaitList(int... numbers) {
-        until("a list of " + ids(numbers), () -> Arrays.stream(numbers)
-                .mapToObj(this::lists)
+    void awaitVoterList(int... numbers) {
+        await("a list of " + ids(numbers), () -> Arrays.stream(numbers)
+                .mapToObj(this::voterLists)
                 .allMatch(lists -> !lists.isEmpty() && lists.inForce().ids().equals(ids(numbers))));
     }
 
     /** Waits until these nodes are the voters, hold all their keys, and can reach all members. */
     public void awaitVoters(int... numbers) {
-        awaitList(numbers);
-        until("the votes of " + ids(numbers), () -> Arrays.stream(numbers)
-                .allMatch(at -> lists(at).isSettled()
-                        && lists(at).equals(lists(numbers[0]))
+        awaitVoterList(numbers);
+        await("the votes of " + ids(numbers), () -> Arrays.stream(numbers)
+                .allMatch(at -> voterLists(at).isSettled()
+                        && voterLists(at).equals(voterLists(numbers[0]))
                         && !node(at).process().isReceiving()
                         && status(at).state().equals(VotingStatus.READY)));
         for (int at : numbers) {
-            until("all are reached", () -> must(at, new CoordinatorMessages.GetCluster()).members().stream()
+            await("all are reached", () -> requestOrFail(at, new CoordinatorMessages.GetCluster()).members().stream()
                     .allMatch(CoordinatorMessages.MemberView::reachable));
         }
     }
@@ -297,27 +295,27 @@ public final class MemberScript {
         return cluster.time().nowNanos() + SimSettings.TIMEOUT_MILLIS * MILLI / 2;
     }
 
-    <A> A must(int at, BusMessage<A> question) {
-        return assertSucceeded(ask(at, question));
+    <A> A requestOrFail(int at, BusMessage<A> message) {
+        return assertSucceeded(request(at, message));
     }
 
-    private <A> Future<A> ask(int at, BusMessage<A> question) {
-        Future<A> answer = node(at).process().request(question, SimSettings.TIMEOUT_MILLIS);
-        until("an answer", answer::isComplete);
-        return answer;
+    private <A> Future<A> request(int at, BusMessage<A> message) {
+        Future<A> response = node(at).process().request(message, SimSettings.TIMEOUT_MILLIS);
+        await("an answer", response::isComplete);
+        return response;
     }
 
     /** Advances virtual time, and throws if an invariant has been violated. */
-    public void pass(long millis) {
-        cluster.time().run(millis * MILLI);
+    public void advance(long millis) {
+        cluster.time().advance(millis * MILLI);
         cluster.history().verify();
     }
 
     /** Advances virtual time until the condition holds, and fails after a minute. */
-    public void until(String what, BooleanSupplier condition) {
+    public void await(String description, BooleanSupplier condition) {
         for (long waited = 0; !condition.getAsBoolean(); waited += 50) {
-            assertThat(waited).as("milliseconds until %s", what).isLessThan(PATIENCE_MILLIS);
-            pass(50);
+            assertThat(waited).as("milliseconds until %s", description).isLessThan(AWAIT_TIMEOUT_MILLIS);
+            advance(50);
         }
     }
 }

@@ -34,7 +34,7 @@ class ReadinessSchedulesTest {
             script.node(at).start();
             for (int millis = 0; !script.node(at).isUp(); millis++) {
                 assertThat(millis).isLessThan(60_000);
-                script.pass(1);
+                script.advance(1);
             }
         }
     }
@@ -44,10 +44,10 @@ class ReadinessSchedulesTest {
         script.awaitVoters(1, 2, 3);
     }
 
-    private void leaveFirstAlone() {
+    private void crashAllButNode1() {
         startAll();
-        script.kill(2, 3);
-        script.pass(40_000);
+        script.crash(2, 3);
+        script.advance(40_000);
     }
 
     private Future<?> beginWrite() {
@@ -57,19 +57,19 @@ class ReadinessSchedulesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void each_node_of_a_new_cluster_takes_a_write(int at) {
+    void each_node_of_a_new_cluster_accepts_a_write_once_ready(int at) {
         startOneByOne(1);
         script.node(2).start();
         startOneByOne(3);
-        script.until("node2 is ready", script.node(2)::isUp);
+        script.await("node2 is ready", script.node(2)::isUp);
         assertThat(script.put(at, "k", "v")).isEqualTo("written");
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void each_node_takes_a_write_after_a_restart_of_all(int at) {
+    void each_node_accepts_a_write_after_a_full_cluster_restart(int at) {
         startAll();
-        script.kill(1, 2, 3);
+        script.crash(1, 2, 3);
         startOneByOne(1, 2, 3);
         assertThat(script.put(at, "k", "v")).isEqualTo("written");
     }
@@ -77,7 +77,7 @@ class ReadinessSchedulesTest {
     @ParameterizedTest
     @ValueSource(strings = {"put", "create", "read", "list"})
     void a_node_that_was_alone_serves_as_soon_as_a_peer_is_back(String request) {
-        leaveFirstAlone();
+        crashAllButNode1();
         startOneByOne(2);
         ListRequest list = new ListRequest(RequestOptions.NONE, null, 1, script.deadline());
         switch (request) {
@@ -85,37 +85,37 @@ class ReadinessSchedulesTest {
             case "create" -> assertThat(script.create(1, "k", "v")).isEqualTo("created");
             case "read" -> assertThat(script.read(1, "k")).isEqualTo("absent");
             default ->
-                assertThat(script.must(1, new CoordinatorMessages.ListKeys(list)))
+                assertThat(script.requestOrFail(1, new CoordinatorMessages.ListKeys(list)))
                         .isNotNull();
         }
     }
 
     @Test
     void writes_without_a_quorum_share_their_pings_and_are_soon_refused() {
-        leaveFirstAlone();
+        crashAllButNode1();
         script.calls().clear();
         List<Future<?>> writes =
                 Stream.<Future<?>>generate(this::beginWrite).limit(100).toList();
-        script.pass(100);
+        script.advance(100);
         assertThat(writes).allSatisfy(write -> assertThat(write.cause()).hasMessageContaining("Not responding: "));
         assertThat(script.calls()).hasSizeLessThan(10);
     }
 
     @Test
-    void silent_peers_are_not_awaited_long_after_the_start() {
+    void long_after_startup_writes_do_not_wait_for_unresponsive_peers() {
         startAll();
         script.drop(".*");
-        script.pass(40_000);
+        script.advance(40_000);
         Future<?> write = beginWrite();
-        script.pass(15);
+        script.advance(15);
         assertThat(write.cause()).hasMessageContaining("Not responding: ");
     }
 
     @Test
-    void a_new_node_without_peers_refuses_after_one_more_look() {
+    void new_node_without_peers_refuses_a_write_after_one_more_discovery_attempt() {
         startOneByOne(1);
         Future<?> write = beginWrite();
-        script.pass(300);
+        script.advance(300);
         assertThat(write.cause()).hasMessageContaining("has not found its cluster");
     }
 }

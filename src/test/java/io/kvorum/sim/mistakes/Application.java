@@ -1,6 +1,5 @@
 package io.kvorum.sim.mistakes;
 
-import io.kvorum.testing.Requests;
 import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.check.History;
@@ -16,6 +15,7 @@ import io.kvorum.request.WriteAnswer;
 import io.kvorum.sim.cluster.SimCluster;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
+import io.kvorum.testing.Requests;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
@@ -33,8 +33,8 @@ import java.util.function.Supplier;
  */
 final class Application {
     private static final long MILLI = 1_000_000;
-    private static final int KEYS_PER_FILL = 16;
-    private static final int MAX_PAUSE_MILLIS = 1_500;
+    private static final int KEYS_PER_BATCH = 16;
+    private static final int MAX_THINK_MILLIS = 1_500;
     private static final int MAX_ATTEMPTS = 20;
 
     private final String name;
@@ -44,9 +44,9 @@ final class Application {
     private int writes;
     private int acknowledged;
     private int reads;
-    private int answered;
+    private int successfulReads;
     /** The highest acknowledged value of the counter. Every later increment must return more. */
-    private long counted;
+    private long highestCount;
 
     /** The expected state of a key. */
     private static final class Key {
@@ -72,24 +72,24 @@ final class Application {
     }
 
     History.Counts counts() {
-        return new History.Counts(writes, acknowledged, reads, answered);
+        return new History.Counts(writes, acknowledged, reads, successfulReads);
     }
 
     /** Reads and writes at random intervals for the rest of the run. */
-    void workInBackground() {
-        cluster.time().after(random.nextInt(MAX_PAUSE_MILLIS) * MILLI, () -> {
+    void startBackgroundWorkload() {
+        cluster.time().schedule(random.nextInt(MAX_THINK_MILLIS) * MILLI, () -> {
             if (random.nextInt(8) == 0) {
                 create();
             } else {
                 read(keys.get(random.nextInt(keys.size())), RequestOptions.NONE);
             }
-            workInBackground();
+            startBackgroundWorkload();
         });
     }
 
-    void fill() {
-        for (int i = 0; i < KEYS_PER_FILL; i++) {
-            insist(this::create);
+    void createKeys() {
+        for (int i = 0; i < KEYS_PER_BATCH; i++) {
+            retryUntilSuccess(this::create);
         }
     }
 
@@ -111,7 +111,7 @@ final class Application {
 
     private Future<WriteAnswer> write(Key key, Value valueOrNull, RequestOptions options) {
         writes++;
-        return ask(new CoordinatorMessages.Write(Requests.write(key.name, valueOrNull, options, deadline(), false)))
+        return request(new CoordinatorMessages.Write(Requests.write(key.name, valueOrNull, options, deadline(), false)))
                 .onSuccess(done -> acknowledged++);
     }
 
@@ -122,28 +122,29 @@ final class Application {
                 .toList();
         for (Key key : chosen) {
             key.mayBeDeleted = true;
-            insist(() -> write(key, null, RequestOptions.NONE));
+            retryUntilSuccess(() -> write(key, null, RequestOptions.NONE));
             key.isDeleted = true;
         }
         return chosen.stream().map(key -> key.name).toList();
     }
 
     /** Increments a counter, unless the cluster keeps siblings. */
-    void count() {
-        insist(this::add);
+    void incrementCounter() {
+        retryUntilSuccess(this::add);
     }
 
     private Future<?> add() {
         if (cluster.settings().policy() == ConflictPolicy.SIBLINGS) {
             return Future.succeededFuture();
         }
-        long before = counted;
+        long before = highestCount;
         return write(new Key("counter"), null, RequestOptions.NONE.with(RequestFields.ADD, 1L))
-                .onSuccess(answer -> {
-                    long sum = Long.parseLong(answer.versioned().last().value().asText());
-                    counted = Math.max(counted, sum);
+                .onSuccess(response -> {
+                    long sum =
+                            Long.parseLong(response.versioned().last().value().asText());
+                    highestCount = Math.max(highestCount, sum);
                     if (sum <= before) {
-                        cluster.broken(
+                        cluster.reportViolation(
                                 new Violation(Promise.LINEARIZABLE, name + " counted " + sum + " after " + before));
                     }
                 });
@@ -158,8 +159,8 @@ final class Application {
     /** Checks every key by reading all its replicas, and requires that a new key can be written. */
     void verify() {
         RequestOptions ofAll = RequestOptions.NONE.with(RequestFields.R, QuorumLevel.ALL);
-        List.copyOf(keys).forEach(key -> insist(() -> read(key, ofAll)));
-        insist(this::create);
+        List.copyOf(keys).forEach(key -> retryUntilSuccess(() -> read(key, ofAll)));
+        retryUntilSuccess(this::create);
         cluster.history().verify();
     }
 
@@ -167,29 +168,29 @@ final class Application {
         reads++;
         Set<String> written = Set.copyOf(key.acknowledged);
         boolean wasDeleted = key.isDeleted;
-        return ask(new CoordinatorMessages.Read(new ReadRequest(key.name, options, deadline())))
-                .onSuccess(answer -> {
-                    answered++;
-                    List<String> values = answer.versioned().values().stream()
+        return request(new CoordinatorMessages.Read(new ReadRequest(key.name, options, deadline())))
+                .onSuccess(response -> {
+                    successfulReads++;
+                    List<String> values = response.versioned().values().stream()
                             .map(one -> one.value().asText())
                             .toList();
-                    String found = name + " read " + values + " under " + key.name;
+                    String description = name + " read " + values + " under " + key.name;
                     if (values.stream().anyMatch(value -> !value.startsWith(name))) {
-                        cluster.broken(new Violation(Promise.NO_VALUE_OUT_OF_NOWHERE, found));
+                        cluster.reportViolation(new Violation(Promise.NO_VALUE_OUT_OF_NOWHERE, description));
                     } else if (wasDeleted && !values.isEmpty()) {
-                        cluster.broken(new Violation(Promise.NO_DELETE_UNDONE, found));
+                        cluster.reportViolation(new Violation(Promise.NO_DELETE_UNDONE, description));
                     } else if (!key.mayBeDeleted && !values.containsAll(written)) {
-                        cluster.broken(new Violation(Promise.NO_ACKNOWLEDGED_WRITE_LOST, found));
+                        cluster.reportViolation(new Violation(Promise.NO_ACKNOWLEDGED_WRITE_LOST, description));
                     }
                 });
     }
 
     /** Sends a request to a random member in node1's topology, or to any node that is up while node1 is down. */
-    private <A> Future<A> ask(BusMessage<A> message) {
+    private <A> Future<A> request(BusMessage<A> message) {
         SimNode first = cluster.nodes().get(0);
-        Topology list = first.isUp() ? first.process().topology() : null;
+        Topology topology = first.isUp() ? first.process().topology() : null;
         List<SimNode> up = cluster.nodes().stream()
-                .filter(node -> node.isUp() && (list == null || list.isMember(node.id())))
+                .filter(node -> node.isUp() && (topology == null || topology.isMember(node.id())))
                 .toList();
         return up.isEmpty()
                 ? Future.failedFuture("No node is up")
@@ -201,17 +202,18 @@ final class Application {
     }
 
     /** Retries a request until it succeeds. Running out of attempts is a liveness violation. */
-    private void insist(Supplier<Future<?>> call) {
+    private void retryUntilSuccess(Supplier<Future<?>> call) {
         for (int attempt = 1; ; attempt++) {
-            Future<?> answer = call.get();
-            cluster.time().runUntil(answer::isComplete, 2 * SimSettings.TIMEOUT_MILLIS * MILLI);
-            if (answer.succeeded()) {
+            Future<?> response = call.get();
+            cluster.time().runUntil(response::isComplete, 2 * SimSettings.TIMEOUT_MILLIS * MILLI);
+            if (response.succeeded()) {
                 return;
             }
             if (attempt == MAX_ATTEMPTS) {
-                throw new Violation(Promise.SERVES_AGAIN, name + " keeps failing: " + answer.cause(), answer.cause());
+                throw new Violation(
+                        Promise.SERVES_AGAIN, name + " keeps failing: " + response.cause(), response.cause());
             }
-            cluster.time().run(250 * MILLI);
+            cluster.time().advance(250 * MILLI);
         }
     }
 }

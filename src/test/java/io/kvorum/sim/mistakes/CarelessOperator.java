@@ -37,8 +37,9 @@ public final class CarelessOperator {
 
     /** Runs the simulation, and returns the operation counts of the first cluster. */
     public History.Counts run() {
-        List<Site> sites = List.of(production.found(), production.neighbour().found());
-        sites.forEach(site -> site.application.workInBackground());
+        List<Site> sites =
+                List.of(production.bootstrap(), production.neighbour().bootstrap());
+        sites.forEach(site -> site.application.startBackgroundWorkload());
         List<Consumer<Site>> mistakes = List.of(
                 this::joinWrongAddress,
                 this::configureWrongAddress,
@@ -47,7 +48,7 @@ public final class CarelessOperator {
                 this::bootRemovedNodes);
         for (int made = 0; made < MISTAKES; made++) {
             oneOf(mistakes).accept(oneOf(sites));
-            sites.forEach(site -> site.awaitRest(RECOVERY_SECONDS));
+            sites.forEach(site -> site.awaitStable(RECOVERY_SECONDS));
             sites.forEach(site -> site.application.verify());
         }
         return production.application.counts();
@@ -62,67 +63,67 @@ public final class CarelessOperator {
             boolean startsLater = other.node(target).isRunning() && random.nextBoolean();
             int id = site.node(target).wasStarted() ? nextUnusedNumber++ : target;
             if (startsLater) {
-                other.kill(target);
+                other.crash(target);
             }
             onceOrTwice(() -> {
                 boolean isAdded =
-                        site.join(anyFounder(), id, other.address(target)).succeeded();
-                note(isAdded ? "wrong address joined" : "wrong address refused");
+                        site.join(randomFounder(), id, other.address(target)).succeeded();
+                recordMistake(isAdded ? "wrong address joined" : "wrong address refused");
             });
             added.add(id);
             if (startsLater) {
                 other.node(target).start();
             }
-            beDistracted();
+            waitRandomTime();
         }
-        added.forEach(id -> onceOrTwice(() -> site.leave(anyFounder(), id, true)));
-        site.awaitRest(UNDO_SECONDS);
+        added.forEach(id -> onceOrTwice(() -> site.leave(randomFounder(), id, true)));
+        site.awaitStable(UNDO_SECONDS);
     }
 
     /** Restarts a member, which may have lost its disk, with an address of the other cluster among its seeds. */
     private void configureWrongAddress(Site site) {
-        note("wrong seed");
-        int number = anyFounder();
+        recordMistake("wrong seed");
+        int number = randomFounder();
         int peer = number % FOUNDERS + 1;
-        String wrong = site.neighbour().address(random.nextBoolean() ? peer : anyFounder());
+        String wrong = site.neighbour().address(random.nextBoolean() ? peer : randomFounder());
         String peers = "cluster.peers=" + site.peersOf(number).replace(site.address(peer), wrong);
-        site.kill(number);
+        site.crash(number);
         if (random.nextInt(4) == 0) {
             site.node(number).wipe();
-            site.boot(number, peers);
+            site.reboot(number, peers);
         } else {
-            site.boot(number, random.nextBoolean() ? peers : "cluster.join=" + wrong);
-            site.within(UNDO_SECONDS, "a member to start with a wrong seed", site.node(number)::isUp);
+            site.reboot(number, random.nextBoolean() ? peers : "cluster.join=" + wrong);
+            site.await(UNDO_SECONDS, "a member to start with a wrong seed", site.node(number)::isUp);
         }
-        beDistracted();
-        site.boot(number);
+        waitRandomTime();
+        site.reboot(number);
     }
 
     /** Gives a node of the other cluster the address of a member that is down. */
     private void reuseAddress(Site site) {
-        note("address reused");
-        int number = anyFounder();
-        int successor = random.nextBoolean() ? number : anyFounder();
-        site.kill(number);
+        recordMistake("address reused");
+        int number = randomFounder();
+        int successor = random.nextBoolean() ? number : randomFounder();
+        site.crash(number);
         site.cluster.changeAddress(site.node(number), "unplugged:7000");
-        site.neighbour().boot(successor, "http.advertised=" + site.address(number));
-        beDistracted();
-        site.neighbour().boot(successor);
-        site.boot(number);
+        site.neighbour().reboot(successor, "http.advertised=" + site.address(number));
+        waitRandomTime();
+        site.neighbour().reboot(successor);
+        site.reboot(number);
     }
 
     /** Starts a new, existing or wiped node without the {@code conflicts} setting. A new node may first try the wrong value. */
     private void forgetConflicts(Site site) {
-        note("conflicts forgotten");
+        recordMistake("conflicts forgotten");
         int number = 1 + random.nextInt(Site.MACHINES);
         boolean isMember = site.members().contains(number);
-        site.kill(number);
+        site.crash(number);
         if (isMember && random.nextBoolean()) {
             site.node(number).wipe();
         } else if (!isMember && random.nextBoolean()) {
             boolean hasSiblings = site.cluster.settings().policy() == ConflictPolicy.SIBLINGS;
-            site.refusedBoot(number, hasSiblings ? "conflicts=lww" : "conflicts=siblings");
-            note("newcomer refused");
+            site.rebootExpectingRefusal(number, hasSiblings ? "conflicts=lww" : "conflicts=siblings");
+            recordMistake("newcomer refused");
         }
         site.configure(number, "conflicts");
         site.start(number);
@@ -132,32 +133,34 @@ public final class CarelessOperator {
     private void bootRemovedNodes(Site site) {
         int[] numbers = random.nextInt(3) == 0 ? new int[] {4, 5} : new int[] {4};
         site.start(numbers);
-        site.application.fill();
+        site.application.createKeys();
         for (int number : numbers) {
             if (random.nextInt(6) == 0) {
-                note("dead node removed");
-                site.kill(number);
+                recordMistake("dead node removed");
+                site.crash(number);
             }
             site.remove(number);
             if (random.nextInt(3) > 0) {
-                site.kill(number);
+                site.crash(number);
             }
         }
         site.deleteAndPurge();
         if (numbers.length == 1 && random.nextBoolean()) {
-            note("removed node added again");
-            onceOrTwice(() -> site.join(anyFounder(), 4, site.address(4)));
+            recordMistake("removed node added again");
+            onceOrTwice(() -> site.join(randomFounder(), 4, site.address(4)));
             site.node(4).start();
         } else {
-            note("removed node booted");
+            recordMistake("removed node booted");
             if (random.nextInt(4) == 0) {
-                site.refusedBoot(4, "cluster.join=" + site.neighbour().address(anyFounder()));
+                site.rebootExpectingRefusal(
+                        4, "cluster.join=" + site.neighbour().address(randomFounder()));
             }
-            Arrays.stream(numbers).forEach(number -> site.boot(number, "cluster.join=" + site.address(anyFounder())));
+            Arrays.stream(numbers)
+                    .forEach(number -> site.reboot(number, "cluster.join=" + site.address(randomFounder())));
         }
         if (random.nextBoolean()) {
-            site.pass(random.nextInt(1 << random.nextInt(10)));
-            site.boot(4);
+            site.advance(random.nextInt(1 << random.nextInt(10)));
+            site.reboot(4);
         }
         site.start(numbers);
     }
@@ -165,21 +168,21 @@ public final class CarelessOperator {
     private void onceOrTwice(Runnable command) {
         command.run();
         if (random.nextInt(3) == 0) {
-            note("command repeated");
+            recordMistake("command repeated");
             command.run();
         }
     }
 
-    private void beDistracted() {
-        production.pass(random.nextInt(8_000));
+    private void waitRandomTime() {
+        production.advance(random.nextInt(8_000));
     }
 
-    private void note(String mistake) {
+    private void recordMistake(String mistake) {
         cluster().coverage().count(mistake);
         cluster().log(() -> "operator: " + mistake);
     }
 
-    private int anyFounder() {
+    private int randomFounder() {
         return 1 + random.nextInt(FOUNDERS);
     }
 

@@ -25,7 +25,7 @@ class ConflictsSchedulesTest {
         site.start(4);
         site.application.verify();
 
-        site.kill(1, 2, 3, 4);
+        site.crash(1, 2, 3, 4);
         List.of(1, 2, 3).forEach(number -> site.configure(number, "conflicts"));
         site.start(1, 2, 3, 4);
         site.application.verify();
@@ -34,14 +34,14 @@ class ConflictsSchedulesTest {
     @ParameterizedTest
     @ValueSource(strings = {"siblings.json", "cluster.json"})
     void member_keeps_the_policy_without_one_of_its_files(String file) {
-        site.kill(3);
+        site.crash(3);
         site.damage(3, file, FileDamage.DELETED, new Random(1));
 
-        site.boot(3, "conflicts");
+        site.reboot(3, "conflicts");
 
         site.verify();
         assertThat(site.node(3).process().conflicts()).isEqualTo(ConflictPolicy.SIBLINGS);
-        assertThat(site.node(3).backup()).containsKey(file);
+        assertThat(site.node(3).copyFiles()).containsKey(file);
     }
 
     @Test
@@ -50,61 +50,61 @@ class ConflictsSchedulesTest {
         other.configure(1, "conflicts");
         other.configure(3, "conflicts");
 
-        other.found().application.verify();
+        other.bootstrap().application.verify();
     }
 
     @Test
     void newcomer_with_the_other_policy_is_refused_also_if_it_was_added_while_stopped() {
-        assertThat(site.refusedBoot(4, "conflicts=lww"))
+        assertThat(site.rebootExpectingRefusal(4, "conflicts=lww"))
                 .contains("node4 has conflicts=lww", "--set conflicts=siblings");
-        assertThat(site.list(1).lastKnown("node4")).isEmpty();
+        assertThat(site.topology(1).lastKnown("node4")).isEmpty();
 
         site.join(1, 4, site.address(4));
-        assertThat(site.refusedBoot(4, "conflicts=lww")).contains("--set conflicts=siblings");
+        assertThat(site.rebootExpectingRefusal(4, "conflicts=lww")).contains("--set conflicts=siblings");
     }
 
     @Test
     void lone_node_with_the_other_policy_gets_no_keys_until_it_asks_to_join() {
-        site.boot(4, "cluster.join", "conflicts");
-        site.pass(2_000);
+        site.reboot(4, "cluster.join", "conflicts");
+        site.advance(2_000);
         assertThat(site.join(1, 4, site.address(4)).cause()).hasMessageContaining("--set conflicts=siblings");
 
-        site.kill(4);
+        site.crash(4);
         site.join(1, 4, site.address(4));
         site.node(4).start();
-        site.pass(5_000);
-        assertThat(site.list(4).memberIds()).containsExactly("node4");
+        site.advance(5_000);
+        assertThat(site.topology(4).memberIds()).containsExactly("node4");
 
-        site.boot(4, "conflicts");
+        site.reboot(4, "conflicts");
         site.start(4);
         site.application.verify();
     }
 
     @Test
-    void nodes_that_start_over_without_the_setting_do_not_drop_the_siblings_of_their_survivor() {
-        site.pass(1_000);
-        site.kill(1, 2, 3);
+    void wiped_nodes_without_the_setting_preserve_the_siblings_of_a_survivor() {
+        site.advance(1_000);
+        site.crash(1, 2, 3);
         for (int number : List.of(2, 3)) {
             site.node(number).wipe();
-            site.boot(number, "conflicts");
+            site.reboot(number, "conflicts");
         }
-        site.pass(10_000);
-        site.boot(1, "conflicts");
-        site.pass(20_000);
+        site.advance(10_000);
+        site.reboot(1, "conflicts");
+        site.advance(20_000);
 
-        site.boot(2);
-        site.boot(3);
-        site.awaitRest(30);
+        site.reboot(2);
+        site.reboot(3);
+        site.awaitStable(30);
         site.application.verify();
     }
 
     @Test
     void members_change_the_policy_by_a_rolling_restart_and_then_keep_the_new_one() {
         for (int number : List.of(1, 2, 3)) {
-            site.boot(number, "conflicts=lww");
+            site.reboot(number, "conflicts=lww");
             site.start(number);
         }
-        site.boot(1, "conflicts");
+        site.reboot(1, "conflicts");
         site.start(1);
 
         assertThat(site.node(1).process().conflicts()).isEqualTo(ConflictPolicy.LWW);
@@ -115,7 +115,7 @@ class ConflictsSchedulesTest {
         try (LoggedLines log = LoggedLines.of("io.kvorum.node.coordinator.Joins")) {
             site.start(4);
             Applicant old = Applicant.parse("empty=true,n=3,given=false,zone=");
-            site.ask(1, new CoordinatorMessages.Join(new Member("node5", site.address(5)), old));
+            site.request(1, new CoordinatorMessages.Join(new Member("node5", site.address(5)), old));
 
             assertThat(log.all())
                     .filteredOn(line -> line.contains("does not adopt conflicts=siblings"))

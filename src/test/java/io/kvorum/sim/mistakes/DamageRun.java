@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  */
 public final class DamageRun {
     /** For this long after a write, a node may not notice that its log has lost it. */
-    static final int UNCOVERED_MILLIS = 5_000;
+    static final int UNDETECTABLE_WINDOW_MILLIS = 5_000;
 
     private static final int ROUNDS = 3;
 
@@ -45,19 +45,19 @@ public final class DamageRun {
         if (random.nextBoolean()) {
             runOtherCluster();
         }
-        site.found().verify();
+        site.bootstrap().verify();
         if (random.nextInt(4) == 0) {
             site.start(4);
         }
-        Optional<String> id = ClusterId.of(site.list(1));
+        Optional<String> id = ClusterId.of(site.topology(1));
         for (int round = 0; round < ROUNDS; round++) {
-            site.within(60, "the voters", () -> site.members().stream()
-                    .allMatch(at -> site.node(at).votes()));
+            site.await(60, "the voters", () -> site.members().stream()
+                    .allMatch(at -> site.node(at).canVote()));
             List<Integer> nodes = new ArrayList<>(List.of(1, 2, 3));
             Collections.shuffle(nodes, random);
-            round(nodes.get(0), nodes.get(1), nodes.get(2));
+            runRound(nodes.get(0), nodes.get(1), nodes.get(2));
             site.verify();
-            if (!id.equals(ClusterId.of(site.list(1)))) {
+            if (!id.equals(ClusterId.of(site.topology(1)))) {
                 throw new Violation(Promise.NO_VALUE_OUT_OF_NOWHERE, "The cluster's id has changed");
             }
         }
@@ -66,25 +66,25 @@ public final class DamageRun {
 
     private void runOtherCluster() {
         if (!site.neighbour().node(1).wasStarted()) {
-            site.neighbour().found().application.deleteSome();
-            site.neighbour().kill(1, 2, 3);
+            site.neighbour().bootstrap().application.deleteSome();
+            site.neighbour().crash(1, 2, 3);
         }
     }
 
-    private void round(int victim, int laggard, int witness) {
+    private void runRound(int victim, int laggard, int witness) {
         if (random.nextInt(5) == 0) {
-            note("damage after a purge");
+            recordEvent("damage after a purge");
             site.deleteAndPurge();
         }
         if (random.nextInt(4) > 0) {
-            site.kill(laggard);
+            site.crash(laggard);
         }
-        site.application.fill();
+        site.application.createKeys();
         site.application.deleteSome();
-        site.application.count();
-        site.pass(UNCOVERED_MILLIS);
+        site.application.incrementCounter();
+        site.advance(UNDETECTABLE_WINDOW_MILLIS);
         if (random.nextInt(4) > 0) {
-            site.kill(witness);
+            site.crash(witness);
         }
         stop(victim);
         site.node(laggard).start();
@@ -99,49 +99,49 @@ public final class DamageRun {
     private void stop(int number) {
         if (random.nextInt(3) == 0) {
             site.node(number).stop();
-            site.within(30, "a clean stop", () -> !site.node(number).isRunning());
+            site.await(30, "a clean stop", () -> !site.node(number).isRunning());
         }
-        site.kill(number);
+        site.crash(number);
     }
 
     /** Damages a random file, and restarts the node with some settings omitted, so that it must rely on its files. */
     private void damageFile(int victim) {
         String file = random.nextInt(4) == 0
                 ? site.lastSegment(victim)
-                : oneOf(List.copyOf(site.node(victim).backup().keySet()));
+                : oneOf(List.copyOf(site.node(victim).copyFiles().keySet()));
         FileDamage damage = oneOf(List.of(FileDamage.values()));
-        note("damaged " + file.replaceAll("-[0-9]+", ""));
-        note("file " + damage);
+        recordEvent("damaged " + file.replaceAll("-[0-9]+", ""));
+        recordEvent("file " + damage);
         site.damage(victim, file, damage, random);
-        site.boot(
+        site.reboot(
                 victim,
                 random.nextBoolean() ? new String[] {"conflicts"} : new String[] {"conflicts", "cluster.peers"});
         if (random.nextInt(3) == 0) {
-            site.node(victim).crashInDiskWork(random.nextInt(60), true);
-            site.pass(1_000);
-            site.node(victim).disk().keepPower();
+            site.node(victim).crashAtDiskOperation(random.nextInt(60), true);
+            site.advance(1_000);
+            site.node(victim).disk().cancelPowerLoss();
             site.node(victim).start();
         }
         site.probe();
     }
 
     private void swapDirectory(int victim, int witness) {
-        note("directory swapped");
+        recordEvent("directory swapped");
         runOtherCluster();
         SimNode node = site.node(victim);
-        Map<String, byte[]> own = node.backup();
-        node.damage(site.neighbour().node(victim).backup());
-        site.boot(victim);
+        Map<String, byte[]> own = node.copyFiles();
+        node.replaceFiles(site.neighbour().node(victim).copyFiles());
+        site.reboot(victim);
         site.probe();
         site.node(witness).start();
         site.probe();
-        site.application.count();
-        site.kill(victim);
-        node.damage(random.nextBoolean() ? own : Map.of());
+        site.application.incrementCounter();
+        site.crash(victim);
+        node.replaceFiles(random.nextBoolean() ? own : Map.of());
         node.start();
     }
 
-    private void note(String event) {
+    private void recordEvent(String event) {
         cluster().coverage().count(event);
         cluster().log(() -> "fault: " + event);
     }

@@ -25,38 +25,38 @@ class ForeignDiskSchedulesTest {
 
     private void foundBoth(boolean isOtherOlder) {
         (isOtherOlder ? List.of(other, site) : List.of(site, other))
-                .forEach(each -> each.found().verify());
-        other.kill(1, 2, 3);
+                .forEach(each -> each.bootstrap().verify());
+        other.crash(1, 2, 3);
     }
 
     private void mountForeignDisk() {
-        site.kill(3);
-        site.node(3).damage(other.node(3).backup());
+        site.crash(3);
+        site.node(3).replaceFiles(other.node(3).copyFiles());
     }
 
-    private void assertNode3StaysOut(String... settings) {
-        Optional<String> id = ClusterId.of(site.list(1));
-        site.boot(3, settings);
+    private void assertNode3IsExcluded(String... settings) {
+        Optional<String> id = ClusterId.of(site.topology(1));
+        site.reboot(3, settings);
         site.probe();
-        site.boot(2, "cluster.join=" + site.address(3));
+        site.reboot(2, "cluster.join=" + site.address(3));
         site.probe();
 
         assertThat(site.node(2).isUp()).isTrue();
-        assertThat(ClusterId.of(site.list(1))).isEqualTo(id).isNotEqualTo(ClusterId.of(site.list(3)));
+        assertThat(ClusterId.of(site.topology(1))).isEqualTo(id).isNotEqualTo(ClusterId.of(site.topology(3)));
         assertThat(site.hasLostData(1)).isFalse();
-        site.application.count();
+        site.application.incrementCounter();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void disk_stays_out_and_still_works_in_its_own_cluster(boolean isOtherOlder) {
+    void foreign_disk_is_excluded_and_still_works_in_its_own_cluster(boolean isOtherOlder) {
         foundBoth(isOtherOlder);
         mountForeignDisk();
 
-        assertNode3StaysOut();
+        assertNode3IsExcluded();
 
-        site.kill(3);
-        other.node(3).damage(site.node(3).backup());
+        site.crash(3);
+        other.node(3).replaceFiles(site.node(3).copyFiles());
         site.node(3).wipe();
         site.start(3);
         site.verify();
@@ -66,12 +66,12 @@ class ForeignDiskSchedulesTest {
     }
 
     @Test
-    void disk_stays_out_although_it_is_prepared_like_old_files() {
+    void foreign_disk_is_excluded_even_without_its_incarnation_file() {
         foundBoth(false);
         mountForeignDisk();
         site.damage(3, "lives.json", FileDamage.DELETED, new Random(1));
 
-        assertNode3StaysOut();
+        assertNode3IsExcluded();
     }
 
     @ParameterizedTest
@@ -82,36 +82,38 @@ class ForeignDiskSchedulesTest {
         mountForeignDisk();
         site.damage(3, "cluster.json", damage, new Random(1));
 
-        site.boot(3);
+        site.reboot(3);
         site.probe();
         site.probe();
-        assertThat(site.refusedBoot(3)).contains("different cluster", "own disk");
-        assertThat(site.refusedBoot(3, "cluster.join=" + site.address(1))).contains("different cluster");
+        assertThat(site.rebootExpectingRefusal(3)).contains("different cluster", "own disk");
+        assertThat(site.rebootExpectingRefusal(3, "cluster.join=" + site.address(1)))
+                .contains("different cluster");
         assertThat(site.hasLostData(1)).isFalse();
         site.remove(3);
         site.start(4);
-        assertThat(site.refusedBoot(3, "cluster.join=" + site.address(1))).contains("different cluster");
+        assertThat(site.rebootExpectingRefusal(3, "cluster.join=" + site.address(1)))
+                .contains("different cluster");
         site.verify();
 
-        other.node(3).damage(site.node(3).backup());
+        other.node(3).replaceFiles(site.node(3).copyFiles());
         other.start(1, 2, 3);
         other.verify();
     }
 
     @Test
     void survivor_without_its_member_list_returns_to_nodes_that_started_over() {
-        site.found().verify();
-        site.kill(1, 2, 3);
+        site.bootstrap().verify();
+        site.crash(1, 2, 3);
         site.damage(3, "cluster.json", FileDamage.DELETED, new Random(1));
         for (int at = 1; at <= 2; at++) {
             site.node(at).wipe();
-            site.boot(at);
+            site.reboot(at);
         }
-        site.within(60, "a new cluster", () -> ClusterId.of(site.list(1)).isPresent());
+        site.await(60, "a new cluster", () -> ClusterId.of(site.topology(1)).isPresent());
 
         site.start(3);
 
-        assertThat(site.list(3)).isEqualTo(site.list(1));
+        assertThat(site.topology(3)).isEqualTo(site.topology(1));
     }
 
     @Test
@@ -121,8 +123,8 @@ class ForeignDiskSchedulesTest {
         site.probe();
 
         try (LoggedLines lines = LoggedLines.of("io.kvorum.peer.PeerLog")) {
-            site.boot(3);
-            site.pass(20_000);
+            site.reboot(3);
+            site.advance(20_000);
 
             assertThat(lines.all())
                     .filteredOn(line -> line.startsWith("WARN") && line.contains("belong to different clusters"))
@@ -133,70 +135,71 @@ class ForeignDiskSchedulesTest {
     }
 
     @Test
-    void member_that_the_other_cluster_never_had_is_not_its_survivor() {
+    void foreign_disk_is_excluded_even_if_it_contacts_a_member_unknown_to_its_cluster() {
         foundBoth(false);
         site.start(4);
         mountForeignDisk();
 
-        assertNode3StaysOut("cluster.peers=" + site.peersOf(3) + ",node4=" + site.address(4));
+        assertNode3IsExcluded("cluster.peers=" + site.peersOf(3) + ",node4=" + site.address(4));
     }
 
     @Test
-    void disk_with_another_n_does_not_stop_a_member_whose_seed_it_is() {
+    void member_starts_although_its_seed_has_a_foreign_disk_with_another_n() {
         List.of(1, 2, 3).forEach(number -> other.configure(number, "quorum.n=2"));
         foundBoth(false);
         mountForeignDisk();
 
-        assertNode3StaysOut("quorum.n");
+        assertNode3IsExcluded("quorum.n");
     }
 
     @Test
     void disk_of_a_single_node_is_refused_and_stays_apart_without_seeds() {
-        site.found().verify();
-        other.boot(3, "cluster.peers");
-        other.pass(2_000);
-        other.kill(3);
+        site.bootstrap().verify();
+        other.reboot(3, "cluster.peers");
+        other.advance(2_000);
+        other.crash(3);
         mountForeignDisk();
 
-        assertThat(site.refusedBoot(3)).contains("different cluster", "own disk");
-        assertThat(site.refusedBoot(3, "cluster.join=" + site.address(1))).contains("different cluster");
-        site.boot(3, "cluster.peers");
-        site.pass(5_000);
-        assertThat(site.list(3).memberIds()).containsExactly("node3");
+        assertThat(site.rebootExpectingRefusal(3)).contains("different cluster", "own disk");
+        assertThat(site.rebootExpectingRefusal(3, "cluster.join=" + site.address(1)))
+                .contains("different cluster");
+        site.reboot(3, "cluster.peers");
+        site.advance(5_000);
+        assertThat(site.topology(3).memberIds()).containsExactly("node3");
 
-        site.kill(3);
+        site.crash(3);
         site.damage(3, "cluster.json", FileDamage.DELETED, new Random(1));
-        assertThat(site.refusedBoot(3)).contains("different cluster");
+        assertThat(site.rebootExpectingRefusal(3)).contains("different cluster");
     }
 
     @Test
-    void member_without_seeds_that_starts_over_alone_is_taken_back() {
-        site.found().verify();
-        site.kill(1, 2, 3);
+    void wiped_member_that_starts_alone_without_seeds_is_readmitted() {
+        site.bootstrap().verify();
+        site.crash(1, 2, 3);
         site.node(3).wipe();
-        site.boot(3, "cluster.peers");
-        site.pass(2_000);
+        site.reboot(3, "cluster.peers");
+        site.advance(2_000);
 
         site.start(1, 2);
 
-        assertThat(site.list(3).memberIds()).hasSize(3);
+        assertThat(site.topology(3).memberIds()).hasSize(3);
     }
 
     @Test
-    void volumes_that_return_in_turn_form_the_old_cluster_without_the_interim_one() {
+    void remounting_the_original_volumes_one_by_one_restores_the_original_cluster() {
         foundBoth(true);
-        site.application.fill();
-        site.kill(1, 2, 3);
+        site.application.createKeys();
+        site.crash(1, 2, 3);
         List<Map<String, byte[]>> volumes =
-                Stream.of(1, 2, 3).map(at -> other.node(at).backup()).toList();
-        List.of(1, 2, 3).forEach(at -> other.node(at).damage(site.node(at).backup()));
+                Stream.of(1, 2, 3).map(at -> other.node(at).copyFiles()).toList();
+        List.of(1, 2, 3).forEach(at -> other.node(at).replaceFiles(site.node(at).copyFiles()));
         other.start(1, 2, 3);
 
         for (int at = 1; at <= 3; at++) {
-            other.kill(at);
-            other.node(at).damage(volumes.get(at - 1));
-            other.boot(at);
-            other.pass(5_000);
+            other.crash(at);
+            other.node(at).replaceFiles(volumes.get(at - 1));
+            other.reboot(at);
+            other.advance(5_000);
         }
 
         other.verify();

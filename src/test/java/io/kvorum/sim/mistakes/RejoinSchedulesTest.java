@@ -25,7 +25,7 @@ class RejoinSchedulesTest {
     private void startWith(int founders, int n, int... joiners) {
         site = Site.running(founders, n, ConflictPolicy.LWW);
         site.start(joiners);
-        site.application.fill();
+        site.application.createKeys();
     }
 
     /** Boots node4, and kills it while it asks the members about its old keys. */
@@ -33,13 +33,13 @@ class RejoinSchedulesTest {
         List<Runnable> held = new ArrayList<>();
         site.cluster
                 .network()
-                .holdBy((from, call, send) ->
+                .setInterceptor((from, call, send) ->
                         from.equals("node4") && call.path().endsWith("/fetch") && held.add(send));
-        site.boot(4);
-        site.pass(3_000);
-        site.within(30, "the check", () -> !held.isEmpty());
-        site.kill(4);
-        site.cluster.network().holdBy((from, call, send) -> false);
+        site.reboot(4);
+        site.advance(3_000);
+        site.await(30, "the check", () -> !held.isEmpty());
+        site.crash(4);
+        site.cluster.network().setInterceptor((from, call, send) -> false);
     }
 
     private void assertOnlyDeletedKeysAreGone(int... returning) {
@@ -50,17 +50,17 @@ class RejoinSchedulesTest {
 
     @ParameterizedTest
     @CsvSource({"3,3", "1,1", "2,1"})
-    void machine_boots_unchanged(int founders, int n) {
+    void deleted_keys_stay_deleted_when_a_removed_node_reboots(int founders, int n) {
         startWith(founders, n, 4);
         site.remove(4);
-        site.kill(4);
+        site.crash(4);
         site.deleteAndPurge();
 
         assertOnlyDeletedKeysAreGone(4);
     }
 
     @Test
-    void node_that_has_kept_running_since_its_first_start_is_added_again() {
+    void deleted_keys_stay_deleted_when_a_removed_node_rejoins_without_a_restart() {
         startWith(3, 3, 4);
         site.remove(4);
         site.deleteAndPurge();
@@ -73,7 +73,7 @@ class RejoinSchedulesTest {
     void removed_node_is_added_again_on_an_empty_disk_as_in_the_runbook() {
         startWith(3, 3);
         site.remove(2);
-        site.kill(2);
+        site.crash(2);
         site.deleteAndPurge();
 
         site.node(2).wipe();
@@ -84,10 +84,10 @@ class RejoinSchedulesTest {
     }
 
     @Test
-    void node_of_a_cluster_with_single_copies_crashes_during_the_check() {
+    void deleted_keys_stay_deleted_when_a_sole_replica_crashes_while_checking_its_files() {
         startWith(2, 1, 4);
         site.remove(4);
-        site.kill(4);
+        site.crash(4);
         site.deleteAndPurge();
 
         crashDuringCheck();
@@ -96,9 +96,9 @@ class RejoinSchedulesTest {
     }
 
     @Test
-    void node_that_never_heard_of_its_removal_is_added_again_and_crashes_during_the_check() {
+    void deleted_keys_stay_deleted_when_a_node_unaware_of_its_removal_crashes_while_rejoining() {
         startWith(3, 3, 4);
-        site.kill(4);
+        site.crash(4);
         site.remove(4);
         site.deleteAndPurge();
         site.join(1, 4, site.address(4));
@@ -108,11 +108,11 @@ class RejoinSchedulesTest {
     }
 
     @Test
-    void two_machines_boot_together_with_different_seeds() {
+    void deleted_keys_stay_deleted_when_two_removed_nodes_rejoin_through_different_seeds() {
         startWith(3, 3, 4, 5);
         site.remove(4);
         site.remove(5);
-        site.kill(4, 5);
+        site.crash(4, 5);
         site.deleteAndPurge();
         site.configure(5, "cluster.join=" + site.address(2));
 
@@ -120,16 +120,16 @@ class RejoinSchedulesTest {
     }
 
     @Test
-    void only_copies_stay_if_their_node_was_removed_before_it_could_hand_them_over() {
+    void sole_copies_survive_if_their_node_was_removed_before_the_handover() {
         startWith(2, 1, 4);
         site.deleteAndPurge();
         site.cluster
                 .network()
-                .holdBy((from, call, send) ->
+                .setInterceptor((from, call, send) ->
                         call.address().equals(site.address(4)) && call.path().endsWith("/transfer"));
         site.leave(1, 4, true);
-        site.pass(3_000);
-        site.boot(4);
+        site.advance(3_000);
+        site.reboot(4);
         site.start(4);
 
         site.application.verify();
@@ -138,8 +138,8 @@ class RejoinSchedulesTest {
     @Test
     void lone_node_keeps_its_own_keys_although_the_cluster_has_purged_since_they_were_written() {
         startWith(3, 3);
-        site.boot(4, "cluster.join", "quorum.w=1");
-        site.pass(2_000);
+        site.reboot(4, "cluster.join", "quorum.w=1");
+        site.advance(2_000);
         long deadline = site.cluster.time().nowNanos() + 1_000_000_000L;
         site.node(4)
                 .process()
@@ -147,27 +147,29 @@ class RejoinSchedulesTest {
                         new CoordinatorMessages.Write(
                                 WriteRequest.put("own", Value.text("kept"), RequestOptions.NONE, deadline)),
                         1_000);
-        site.pass(1_000);
+        site.advance(1_000);
         site.deleteAndPurge();
-        site.boot(4);
+        site.reboot(4);
         site.start(4);
-        site.pass(30_000);
+        site.advance(30_000);
 
         assertThat(site.cluster.running())
-                .anyMatch(node -> !node.state("own").values().isEmpty());
+                .anyMatch(node -> !node.storedState("own").values().isEmpty());
     }
 
     @Test
     void machine_whose_version_would_not_check_its_files_is_admitted_only_if_it_is_empty() {
         startWith(3, 3, 4);
         site.remove(4);
-        site.kill(4);
+        site.crash(4);
         Member old = new Member("node4", site.address(4));
 
-        assertThat(site.ask(1, new CoordinatorMessages.Join(old, Applicant.parse("empty=false,n=3,given=false,zone=")))
+        assertThat(site.request(
+                                1,
+                                new CoordinatorMessages.Join(old, Applicant.parse("empty=false,n=3,given=false,zone=")))
                         .cause())
                 .hasMessageContainingAll("upgrade it", "empty data directory");
-        assertSucceeded(
-                site.ask(1, new CoordinatorMessages.Join(old, Applicant.parse("empty=true,n=3,given=false,zone="))));
+        assertSucceeded(site.request(
+                1, new CoordinatorMessages.Join(old, Applicant.parse("empty=true,n=3,given=false,zone="))));
     }
 }

@@ -45,7 +45,7 @@ final class Site {
 
     private static final long MILLI = 1_000_000;
     private static final long STEP_MILLIS = 100;
-    private static final int PATIENCE_SECONDS = 120;
+    private static final int AWAIT_TIMEOUT_SECONDS = 120;
 
     final SimCluster cluster;
     final Application application;
@@ -99,13 +99,13 @@ final class Site {
                         1,
                         Tuning.NONE,
                         Boolean.getBoolean("script.log") ? System.out::println : null)
-                .found();
+                .bootstrap();
     }
 
     /** Starts the founders, and writes a few keys. */
-    Site found() {
+    Site bootstrap() {
         start(IntStream.rangeClosed(1, cluster.settings().nodes()).toArray());
-        application.fill();
+        application.createKeys();
         return this;
     }
 
@@ -162,32 +162,32 @@ final class Site {
     /** Starts the nodes, and waits until they are members and the cluster is stable. */
     void start(int... numbers) {
         Arrays.stream(numbers).forEach(number -> node(number).start());
-        within(
-                PATIENCE_SECONDS,
+        await(
+                AWAIT_TIMEOUT_SECONDS,
                 "the start of " + Arrays.toString(numbers),
-                () -> Arrays.stream(numbers).allMatch(number -> members().contains(number)) && isAtRest());
+                () -> Arrays.stream(numbers).allMatch(number -> members().contains(number)) && isStable());
     }
 
     /** Cuts the power of the nodes, and keeps them down. */
-    void kill(int... numbers) {
+    void crash(int... numbers) {
         for (int number : numbers) {
-            node(number).leaveDown();
+            node(number).disableAutoRestart();
             node(number).losePower();
         }
     }
 
     /** Crashes the node if it is running, and starts it with these changes (see {@link #configure}). It does not wait for the start. */
-    void boot(int number, String... changes) {
-        kill(number);
+    void reboot(int number, String... changes) {
+        crash(number);
         configure(number, changes);
         node(number).start();
     }
 
     /** Damages one file of a node that is down. */
     void damage(int number, String file, FileDamage damage, Random random) {
-        Map<String, byte[]> files = node(number).backup();
+        Map<String, byte[]> files = node(number).copyFiles();
         files.compute(file, (same, content) -> damage.apply(Objects.requireNonNull(content, file), random));
-        node(number).damage(files);
+        node(number).replaceFiles(files);
     }
 
     /** The name of the node's newest log segment. */
@@ -199,17 +199,17 @@ final class Site {
     /** Lets the application probe the cluster for a few seconds. */
     void probe() {
         for (int millis : new int[] {100, 900, 3_000}) {
-            pass(millis);
+            advance(millis);
             application.probe();
         }
-        pass(SimSettings.TIMEOUT_MILLIS);
+        advance(SimSettings.TIMEOUT_MILLIS);
     }
 
     /** Waits until the cluster is stable, and checks all keys and the counter. */
     void verify() {
-        awaitRest(PATIENCE_SECONDS);
+        awaitStable(AWAIT_TIMEOUT_SECONDS);
         application.verify();
-        application.count();
+        application.incrementCounter();
         cluster.history().verify();
     }
 
@@ -227,90 +227,90 @@ final class Site {
     }
 
     /** Reboots a node that must refuse to start, and returns its error message. */
-    String refusedBoot(int number, String... changes) {
-        boot(number, changes);
-        within(30, "the refusal of node" + number, () -> !node(number).isRunning());
-        kill(number);
+    String rebootExpectingRefusal(int number, String... changes) {
+        reboot(number, changes);
+        await(30, "the refusal of node" + number, () -> !node(number).isRunning());
+        crash(number);
         return node(number).startFailure().getMessage();
     }
 
     /** Returns the members in node1's topology. */
     List<Integer> members() {
         return IntStream.rangeClosed(1, MACHINES)
-                .filter(number -> list(1).isMember(node(number).id()))
+                .filter(number -> topology(1).isMember(node(number).id()))
                 .boxed()
                 .toList();
     }
 
     /** Returns the node's topology, or {@link Topology#NONE} if it is down or has none yet. */
-    Topology list(int at) {
+    Topology topology(int at) {
         return node(at).isUp() && node(at).process().topology() != null
                 ? node(at).process().topology()
                 : Topology.NONE;
     }
 
     /** Whether all members agree on a topology without pending changes, hold their ranges, and reach each other. */
-    private boolean isAtRest() {
-        Topology list = list(1);
-        return ClusterId.of(list).isPresent()
-                && list.joining().isEmpty()
-                && !list.layout().isMoving()
-                && list.members().size() == members().size()
+    private boolean isStable() {
+        Topology topology = topology(1);
+        return ClusterId.of(topology).isPresent()
+                && topology.joining().isEmpty()
+                && !topology.layout().isMoving()
+                && topology.members().size() == members().size()
                 && members().stream()
-                        .allMatch(at -> list(at).equals(list)
-                                && !list.attributesOf(node(at).id()).isEmpty()
+                        .allMatch(at -> topology(at).equals(topology)
+                                && !topology.attributesOf(node(at).id()).isEmpty()
                                 && !node(at).process().isReceiving()
                                 && node(at).process().coordinator().peers().allAnswer());
     }
 
-    void awaitRest(int seconds) {
-        within(seconds, "the members to serve", this::isAtRest);
+    void awaitStable(int seconds) {
+        await(seconds, "the members to serve", this::isStable);
     }
 
-    Future<CoordinatorMessages.ClusterView> join(int at, int who, String address) {
-        return ask(at, new CoordinatorMessages.Join(new Member("node" + who, address)));
+    Future<CoordinatorMessages.ClusterView> join(int at, int target, String address) {
+        return request(at, new CoordinatorMessages.Join(new Member("node" + target, address)));
     }
 
-    Future<CoordinatorMessages.ClusterView> leave(int at, int who, boolean force) {
-        return ask(at, new CoordinatorMessages.Leave("node" + who, force));
+    Future<CoordinatorMessages.ClusterView> leave(int at, int target, boolean force) {
+        return request(at, new CoordinatorMessages.Leave("node" + target, force));
     }
 
     /** Removes a member as {@code cluster leave --wait} does, without stopping or wiping it. */
-    void remove(int who) {
-        leave(1, who, true);
-        within(
-                PATIENCE_SECONDS,
+    void remove(int target) {
+        leave(1, target, true);
+        await(
+                AWAIT_TIMEOUT_SECONDS,
                 "the handover",
-                () -> !members().contains(who)
-                        && !list(1).mayStillHandOver(node(who).id())
-                        && isAtRest());
+                () -> !members().contains(target)
+                        && !topology(1).mayStillHandOver(node(target).id())
+                        && isStable());
     }
 
     /** Deletes some keys, and waits until all members have purged them. A removed node that is down delays that by five minutes. */
     void deleteAndPurge() {
         List<String> deleted = application.deleteSome();
-        within(600, "the purge", () -> members().stream()
-                .allMatch(at -> deleted.stream().allMatch(key -> node(at).held(key) == null)));
+        await(600, "the purge", () -> members().stream()
+                .allMatch(at -> deleted.stream().allMatch(key -> node(at).storedRecord(key) == null)));
     }
 
-    <A> Future<A> ask(int at, BusMessage<A> message) {
-        Future<A> answer = node(at).process().request(message, 5 * SimSettings.TIMEOUT_MILLIS);
-        within(PATIENCE_SECONDS, "an answer", answer::isComplete);
-        return answer;
+    <A> Future<A> request(int at, BusMessage<A> message) {
+        Future<A> response = node(at).process().request(message, 5 * SimSettings.TIMEOUT_MILLIS);
+        await(AWAIT_TIMEOUT_SECONDS, "an answer", response::isComplete);
+        return response;
     }
 
     /** Advances virtual time, and throws if either cluster has violated an invariant. */
-    void pass(long millis) {
+    void advance(long millis) {
         for (long left = millis; left > 0; left -= STEP_MILLIS) {
-            cluster.time().run(Math.min(left, STEP_MILLIS) * MILLI);
-            requireApart();
+            cluster.time().advance(Math.min(left, STEP_MILLIS) * MILLI);
+            requireNotMerged();
         }
         cluster.history().verify();
         neighbour.cluster.history().verify();
     }
 
     /** Fails as soon as the clusters merge, because nodes with the same id would then fight over their address forever. */
-    private void requireApart() {
+    private void requireNotMerged() {
         if (!Collections.disjoint(clusterIds(), neighbour.clusterIds())) {
             throw new Violation(Promise.NO_VALUE_OUT_OF_NOWHERE, "The two clusters have merged");
         }
@@ -319,17 +319,18 @@ final class Site {
     private List<String> clusterIds() {
         return IntStream.rangeClosed(1, MACHINES)
                 .boxed()
-                .flatMap(at -> ClusterId.of(list(at)).stream())
+                .flatMap(at -> ClusterId.of(topology(at)).stream())
                 .toList();
     }
 
-    void within(int seconds, String what, BooleanSupplier condition) {
+    void await(int seconds, String description, BooleanSupplier condition) {
         for (long waited = 0; !condition.getAsBoolean(); waited += STEP_MILLIS) {
             if (waited > seconds * 1_000L) {
                 throw new Violation(
-                        Promise.SERVES_AGAIN, name + " waited " + seconds + " s for " + what + ", with " + list(1));
+                        Promise.SERVES_AGAIN,
+                        name + " waited " + seconds + " s for " + description + ", with " + topology(1));
             }
-            pass(STEP_MILLIS);
+            advance(STEP_MILLIS);
         }
     }
 }

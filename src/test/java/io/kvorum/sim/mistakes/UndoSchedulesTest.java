@@ -18,28 +18,27 @@ class UndoSchedulesTest {
     void cluster_serves_within_seconds_after_mistyped_joins_are_undone(int founders, int n, int typos, boolean force) {
         Site site = Site.running(founders, n, ConflictPolicy.LWW);
         IntStream.range(7, 7 + typos).forEach(typo -> site.join(1, typo, "nowhere:" + typo));
-        site.pass(2_000);
+        site.advance(2_000);
 
-        IntStream.range(7, 7 + typos)
-                .forEach(typo -> assertSucceeded(site.leave(1, typo, force)));
+        IntStream.range(7, 7 + typos).forEach(typo -> assertSucceeded(site.leave(1, typo, force)));
 
-        site.awaitRest(5);
-        site.within(5, "conditional writes", () -> site.members().stream()
-                .allMatch(at -> site.node(at).votes()));
+        site.awaitStable(5);
+        site.await(5, "conditional writes", () -> site.members().stream()
+                .allMatch(at -> site.node(at).canVote()));
         site.application.verify();
     }
 
     @Test
-    void node_that_only_another_member_has_heard_is_still_awaited() {
+    void handover_waits_for_a_removed_node_that_only_another_member_has_reached() {
         Site site = Site.running(2, 1, ConflictPolicy.LWW);
-        site.cluster.network().link("node1", "node4").cut = true;
-        site.cluster.network().link("node4", "node1").cut = true;
+        site.cluster.network().link("node1", "node4").partitioned = true;
+        site.cluster.network().link("node4", "node1").partitioned = true;
         site.join(1, 4, site.address(4));
-        site.boot(4, "cluster.join=" + site.address(2));
-        site.pass(3_000);
+        site.reboot(4, "cluster.join=" + site.address(2));
+        site.advance(3_000);
 
         site.leave(1, 4, true);
-        site.pass(30_000);
+        site.advance(30_000);
 
         assertThat(site.node(1).process().isReceiving()).isTrue();
     }
@@ -47,12 +46,12 @@ class UndoSchedulesTest {
     @Test
     void leave_warns_only_if_the_node_may_be_on_the_smaller_side() {
         Site site = Site.running(4, 3, ConflictPolicy.LWW);
-        site.kill(4);
-        site.pass(2_000);
+        site.crash(4);
+        site.advance(2_000);
         assertThat(site.leave(1, 4, true).result().warnings()).isEmpty();
 
-        site.kill(2, 3);
-        site.pass(2_000);
+        site.crash(2, 3);
+        site.advance(2_000);
         assertThat(site.leave(1, 3, true).result().warnings())
                 .singleElement()
                 .asString()

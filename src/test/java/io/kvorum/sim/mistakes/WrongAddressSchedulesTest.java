@@ -25,7 +25,7 @@ class WrongAddressSchedulesTest {
 
     private void assertBothAreIntact() {
         for (Site each : List.of(site, other)) {
-            each.awaitRest(15);
+            each.awaitStable(15);
             each.application.verify();
             assertThat(each.members())
                     .as("nobody believes that it has lost data")
@@ -39,12 +39,12 @@ class WrongAddressSchedulesTest {
                                     .generation()
                             == 1);
         }
-        assertThat(ClusterId.of(site.list(1))).isNotEqualTo(ClusterId.of(other.list(1)));
+        assertThat(ClusterId.of(site.topology(1))).isNotEqualTo(ClusterId.of(other.topology(1)));
     }
 
     @Test
     void join_of_a_running_node_of_another_cluster_is_refused_under_any_id() {
-        other.found().start(4);
+        other.bootstrap().start(4);
 
         assertThat(site.join(1, 4, other.address(1)).cause())
                 .hasMessageContainingAll(
@@ -56,11 +56,11 @@ class WrongAddressSchedulesTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 4})
     void node_of_another_cluster_that_starts_after_the_join_stays_down_until_it_is_removed(int target) {
-        other.found().start(4);
-        other.kill(target);
+        other.bootstrap().start(4);
+        other.crash(target);
         assertSucceeded(site.join(1, 4, other.address(target)));
         other.start(target);
-        site.pass(5_000);
+        site.advance(5_000);
 
         assertThat(site.node(1).process().coordinator().peers().reachable("node4"))
                 .isFalse();
@@ -70,35 +70,35 @@ class WrongAddressSchedulesTest {
 
     @Test
     void empty_member_waits_while_its_seeds_disagree() {
-        other.found().kill(3);
-        site.kill(3);
+        other.bootstrap().crash(3);
+        site.crash(3);
         site.node(3).wipe();
-        site.boot(3, "cluster.peers=node1=" + site.address(1) + ",node2=" + other.address(2));
-        site.pass(40_000);
+        site.reboot(3, "cluster.peers=node1=" + site.address(1) + ",node2=" + other.address(2));
+        site.advance(40_000);
 
         assertThat(site.node(3).process().topology()).isEqualTo(Topology.NONE);
     }
 
     @Test
     void cluster_that_is_founded_at_the_address_of_a_dead_member_stays_apart_before_it_has_an_id() {
-        site.kill(3);
+        site.crash(3);
         site.cluster.changeAddress(site.node(3), "unplugged:7000");
-        other.cluster.tickEvery(3_000);
-        other.boot(3, "http.advertised=" + site.address(3));
+        other.cluster.setTickMillis(3_000);
+        other.reboot(3, "http.advertised=" + site.address(3));
         List.of(1, 2)
                 .forEach(number -> other.configure(
                         number, "cluster.peers=" + other.peersOf(number).replace(other.address(3), site.address(3))));
-        other.found();
-        other.boot(3);
-        site.boot(3);
+        other.bootstrap();
+        other.reboot(3);
+        site.reboot(3);
 
         assertBothAreIntact();
     }
 
     @Test
     void lone_node_is_added_only_under_its_own_id() {
-        site.boot(4, "cluster.join");
-        site.pass(2_000);
+        site.reboot(4, "cluster.join");
+        site.advance(2_000);
 
         assertThat(site.join(1, 5, site.address(4)).cause()).hasMessageContaining("different clusters");
         assertSucceeded(site.join(1, 4, site.address(4)));
@@ -107,45 +107,45 @@ class WrongAddressSchedulesTest {
     }
 
     @Test
-    void lone_node_does_not_take_the_place_of_its_namesake_that_is_down() {
-        other.boot(3, "cluster.peers");
-        site.pass(2_000);
-        site.kill(3);
+    void standalone_node_cannot_replace_a_crashed_member_with_the_same_id() {
+        other.reboot(3, "cluster.peers");
+        site.advance(2_000);
+        site.crash(3);
 
-        assertThat(other.refusedBoot(3, "cluster.join=" + site.address(1)))
+        assertThat(other.rebootExpectingRefusal(3, "cluster.join=" + site.address(1)))
                 .contains("already has a node3", "empty --data-dir");
     }
 
     @Test
     void survivor_that_the_new_founders_do_not_name_returns_once_it_is_added() {
         site.start(4);
-        Optional<String> original = ClusterId.of(site.list(1));
-        site.kill(1, 2, 3, 4);
+        Optional<String> original = ClusterId.of(site.topology(1));
+        site.crash(1, 2, 3, 4);
         List.of(1, 2, 3).forEach(number -> site.node(number).wipe());
         site.start(1, 2, 3);
-        site.boot(4);
-        site.pass(5_000);
+        site.reboot(4);
+        site.advance(5_000);
         assertThat(site.members()).containsExactly(1, 2, 3);
 
         assertSucceeded(site.join(1, 4, site.address(4)));
         site.start(4);
 
-        assertThat(ClusterId.of(site.list(1))).isEqualTo(original);
+        assertThat(ClusterId.of(site.topology(1))).isEqualTo(original);
         assertThat(site.node(1).process().storage().keyCount()).isPositive();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void machine_that_is_moved_from_another_cluster_without_being_emptied_is_refused(boolean isJoinUndone) {
-        other.found().start(4);
+        other.bootstrap().start(4);
         other.remove(4);
-        other.kill(4);
+        other.crash(4);
         site.join(1, 4, other.address(4));
         if (isJoinUndone) {
             site.leave(1, 4, true);
         }
 
-        assertThat(other.refusedBoot(4, "cluster.join=" + site.address(1)))
+        assertThat(other.rebootExpectingRefusal(4, "cluster.join=" + site.address(1)))
                 .contains("different cluster", "empty --data-dir");
         site.leave(1, 4, true);
         assertBothAreIntact();
@@ -153,11 +153,11 @@ class WrongAddressSchedulesTest {
 
     @Test
     void member_of_another_cluster_stays_there_although_it_is_added_and_told_to_join() {
-        other.found().start(4);
-        other.kill(4);
+        other.bootstrap().start(4);
+        other.crash(4);
         site.join(1, 4, other.address(4));
-        other.boot(4, "cluster.join=" + site.address(1));
-        site.pass(5_000);
+        other.reboot(4, "cluster.join=" + site.address(1));
+        site.advance(5_000);
 
         site.leave(1, 4, true);
         assertBothAreIntact();
@@ -165,24 +165,24 @@ class WrongAddressSchedulesTest {
 
     /** Versions before 0.7.0 send no cluster id header, but their topologies carry the id. */
     @Test
-    void caller_that_states_no_id_is_judged_by_its_member_list() {
-        other.cluster.network().holdBy((from, call, send) -> {
+    void caller_without_a_cluster_id_header_is_identified_by_its_topology() {
+        other.cluster.network().setInterceptor((from, call, send) -> {
             call.headers().remove(ClusterId.HEADER);
             return false;
         });
-        other.found().kill(2);
-        other.boot(1, "cluster.peers=node2=" + site.address(2));
-        site.pass(5_000);
+        other.bootstrap().crash(2);
+        other.reboot(1, "cluster.peers=node2=" + site.address(2));
+        site.advance(5_000);
 
-        other.boot(1);
-        other.boot(2);
+        other.reboot(1);
+        other.reboot(2);
         assertBothAreIntact();
     }
 
     @Test
     void join_is_refused_at_a_cluster_with_another_name_and_at_a_second_address_of_a_member() {
-        other.boot(4, "cluster.join", "cluster.name=staging");
-        site.pass(1_000);
+        other.reboot(4, "cluster.join", "cluster.name=staging");
+        site.advance(1_000);
         assertThat(site.join(1, 4, other.address(4)).cause()).hasMessageContaining("Cluster name mismatch");
 
         site.cluster.changeAddress(site.node(2), "alias:7000");
@@ -191,20 +191,20 @@ class WrongAddressSchedulesTest {
 
     @Test
     void member_starts_although_its_join_address_leads_to_a_cluster_with_another_name() {
-        other.boot(4, "cluster.join", "cluster.name=staging");
-        site.pass(1_000);
+        other.reboot(4, "cluster.join", "cluster.name=staging");
+        site.advance(1_000);
 
-        site.boot(3, "cluster.join=" + other.address(4));
+        site.reboot(3, "cluster.join=" + other.address(4));
 
         site.start(3);
         site.application.verify();
     }
 
     @Test
-    void caller_that_cannot_be_probed_is_refused_for_now_with_its_address() {
+    void caller_that_cannot_be_probed_gets_not_ready_with_its_address() {
         PeerIdentity caller = new PeerIdentity("node4", other.address(4), null, null, null, null);
 
-        assertThat(site.ask(1, new CoordinatorMessages.CheckCluster(caller, true))
+        assertThat(site.request(1, new CoordinatorMessages.CheckCluster(caller, true))
                         .cause())
                 .hasMessageContainingAll("node1 cannot tell which cluster node4 belongs to", "at staging4:7000")
                 .isInstanceOfSatisfying(KvorumException.class, refusal -> assertThat(refusal.code())

@@ -22,16 +22,16 @@ import org.junit.jupiter.api.Test;
 class ColdFoundingTest {
     private static final int[] FOUNDERS = {1, 2, 3};
     private static final long MILLI = 1_000_000;
-    private static final long SETTLED_MILLIS = 30_000;
+    private static final long TIMEOUT_MILLIS = 30_000;
     private static final long STEP_MILLIS = 100;
     private static final String SETTINGS =
             "{\"conflicts\":\"siblings\",\"quorum\":{\"timeoutMs\":10000,\"peerTimeoutMs\":1000}}";
 
     @Test
-    void cluster_comes_to_rest_with_its_zones_in_force() {
+    void cluster_becomes_stable_with_zones_enabled() {
         long from = Long.getLong("founding.from", 1);
         List<String> failures = LongStream.range(from, from + Long.getLong("founding.seeds", 20))
-                .mapToObj(seed -> new Founding(seed).failure())
+                .mapToObj(seed -> new Founding(seed).runAndFindFailure())
                 .flatMap(Optional::stream)
                 .limit(5)
                 .toList();
@@ -50,30 +50,30 @@ class ColdFoundingTest {
         Founding(long seed) {
             this.seed = seed;
             random = new SplittableRandom(seed);
-            script = new MoveScript(FOUNDERS.length, seed).nameZones().configure(SETTINGS);
+            script = new MoveScript(FOUNDERS.length, seed).assignZones().configure(SETTINGS);
             cluster = script.cluster();
             time = cluster.time();
         }
 
         /** Runs the seed, and describes the nodes' states if the cluster does not become stable in time. */
-        Optional<String> failure() {
+        Optional<String> runAndFindFailure() {
             cluster.tune(Tuning.draw(seed).withAmpleMemory());
-            int apartMillis = oneOf(1, 50, 300, 1_500, 8_000);
+            int startSpreadMillis = oneOf(1, 50, 300, 1_500, 8_000);
             int coldMillis = oneOf(1_000, 3_000, 6_000);
             for (int number : FOUNDERS) {
-                time.after(random.nextInt(apartMillis) * MILLI, () -> startCold(number, coldMillis));
+                time.schedule(random.nextInt(startSpreadMillis) * MILLI, () -> startCold(number, coldMillis));
             }
-            while (!isSettled() && script.nowMillis() < SETTLED_MILLIS) {
-                script.pass(STEP_MILLIS);
+            while (!isStable() && script.nowMillis() < TIMEOUT_MILLIS) {
+                script.advance(STEP_MILLIS);
             }
-            return isSettled()
+            return isStable()
                     ? Optional.empty()
                     : Optional.of("Seed " + seed + ": "
                             + Arrays.stream(FOUNDERS).mapToObj(script::describe).toList());
         }
 
-        private boolean isSettled() {
-            return script.areAtRest(FOUNDERS)
+        private boolean isStable() {
+            return script.areStable(FOUNDERS)
                     && !script.topology(1).layout().zones().isEmpty();
         }
 
@@ -81,22 +81,23 @@ class ColdFoundingTest {
             SimNode node = script.node(number);
             script.launch(number);
             slowDown(node, oneOf(0, 20, 300), oneOf(0, 20, 200, 700));
-            time.after(coldMillis * MILLI, () -> slowDown(node, 0, 0));
-            pauseUntil(node, script.nowMillis() + coldMillis, oneOf(20, 200, 1_500));
+            time.schedule(coldMillis * MILLI, () -> slowDown(node, 0, 0));
+            injectPausesUntil(node, script.nowMillis() + coldMillis, oneOf(20, 200, 1_500));
         }
 
         private void slowDown(SimNode node, long diskMillis, long callMillis) {
             node.slowDisk(diskMillis * MILLI);
-            cluster.nodes().forEach(to -> cluster.network().link(node.id(), to.id()).extraNanos = callMillis * MILLI);
+            cluster.nodes()
+                    .forEach(to -> cluster.network().link(node.id(), to.id()).maxExtraDelayNanos = callMillis * MILLI);
         }
 
-        private void pauseUntil(SimNode node, long warmMillis, int longestMillis) {
-            time.after(random.nextInt(oneOf(5, 50, 500)) * MILLI, () -> {
+        private void injectPausesUntil(SimNode node, long warmMillis, int maxPauseMillis) {
+            time.schedule(random.nextInt(oneOf(5, 50, 500)) * MILLI, () -> {
                 if (script.nowMillis() < warmMillis) {
                     node.pause();
-                    time.after((1 + random.nextInt(longestMillis)) * MILLI, () -> {
+                    time.schedule((1 + random.nextInt(maxPauseMillis)) * MILLI, () -> {
                         node.resume();
-                        pauseUntil(node, warmMillis, longestMillis);
+                        injectPausesUntil(node, warmMillis, maxPauseMillis);
                     });
                 }
             });

@@ -25,7 +25,7 @@ class JoinerResetSchedulesTest {
 
     private final MoveScript script = new MoveScript(3).configure("{\"tasks\":{\"maxBytesPerSecond\":65536}}");
 
-    private int keys() {
+    private int keyCount() {
         return script.node(4).process().storage().keyCount();
     }
 
@@ -37,33 +37,33 @@ class JoinerResetSchedulesTest {
 
     @ParameterizedTest
     @EnumSource
-    void reset_continues_after_a_restart_and_no_power_loss_brings_its_records_back(EngineType engine) {
+    void reset_continues_after_a_restart_and_a_power_loss_resurrects_no_records(EngineType engine) {
         int diskPercent = engine == EngineType.DISK ? 100 : 0;
         script.cluster()
                 .tune(new Tuning(Tuning.NONE.busy(), 0, Tuning.AMPLE_MEMORY, diskPercent, Tuning.NONE.scans())
                         .asIfLarge());
-        script.found().wish(1, 4, 5);
+        script.bootstrap().requestMoveTo(1, 4, 5);
         script.drop(".* transfer");
-        script.reach(Stage.COPYING);
-        script.pass(1_000);
-        KEYS.forEach(key -> script.plant(key, "v".repeat(1_000), 4));
+        script.advanceTo(Stage.COPYING);
+        script.advance(1_000);
+        KEYS.forEach(key -> script.injectWrite(key, "v".repeat(1_000), 4));
         assertThat(script.client().delete(1, "deleted")).isEqualTo(WRITTEN);
-        script.kill(4, 5);
-        script.until("the end of the move", () -> !script.topology(1).layout().isMoving());
+        script.crash(4, 5);
+        script.await("the end of the move", () -> !script.topology(1).layout().isMoving());
 
         script.start(4, 5);
-        script.until("half of the reset", () -> keys() < RECORDS / 2);
+        script.await("half of the reset", () -> keyCount() < RECORDS / 2);
         assertThat(cleanups()).singleElement().matches(task -> task.done() > 0.4 && task.done() < 0.6);
         script.node(4).stop();
-        script.until("the stop", () -> !script.node(4).isRunning());
+        script.await("the stop", () -> !script.node(4).isRunning());
         script.start(4);
-        assertThat(keys()).isBetween(1, RECORDS / 2);
+        assertThat(keyCount()).isBetween(1, RECORDS / 2);
 
-        script.until("the next move", () -> script.topology(4).layout().isMoving());
+        script.await("the next move", () -> script.topology(4).layout().isMoving());
         assertThat(cleanups()).isEmpty();
-        script.kill(4);
+        script.crash(4);
         script.start(4);
-        assertThat(KEYS).allMatch(key -> script.node(4).held(key) == null);
+        assertThat(KEYS).allMatch(key -> script.node(4).storedRecord(key) == null);
         script.drop("");
         script.awaitMembers(1, 4, 5);
     }

@@ -19,35 +19,36 @@ class LaterWritesTest {
     private final MoveScript script = MoveScript.of(3);
     private final History history = script.cluster().history();
 
-    private String write() {
-        script.cluster().later().begin();
-        script.until("a write of a later build", () -> history.counts().acknowledged() > 0);
-        script.cluster().later().end();
+    private String writeAsLaterBuild() {
+        script.cluster().futureBuildWriter().start();
+        script.await("a write of a later build", () -> history.counts().acknowledged() > 0);
+        script.cluster().futureBuildWriter().stop();
         return history.keys().get(0);
     }
 
-    private void readNothing(String key) {
+    private void recordEmptyRead(String key) {
         history.read(key, 2).answered(Seen.of(Versioned.empty()), true);
         history.verify();
     }
 
     @Test
-    void reads_must_see_a_write_that_a_cluster_at_rest_took() {
-        String key = write();
+    void reads_must_see_a_write_that_a_stable_cluster_acknowledged() {
+        String key = writeAsLaterBuild();
 
-        assertThatThrownBy(() -> readNothing(key)).hasMessageContaining(Promise.READS_SEE_ACKNOWLEDGED_WRITES.text());
+        assertThatThrownBy(() -> recordEmptyRead(key))
+                .hasMessageContaining(Promise.READS_SEE_ACKNOWLEDGED_WRITES.text());
     }
 
     @Test
-    void reads_may_miss_a_write_that_skipped_the_next_replicas_which_no_coordinator_does() {
-        script.wish(1, 4, 5);
+    void reads_may_miss_an_injected_write_that_skipped_the_new_replicas() {
+        script.requestMoveTo(1, 4, 5);
         script.copyButHoldSwitch();
         script.client().put(2, "coordinated", "v");
-        String key = write();
+        String key = writeAsLaterBuild();
 
         assertThat(script.holders("coordinated", "v", 4, 5)).isNotEmpty();
-        assertThat(script.node(4).held(key)).isNull();
-        assertThat(script.node(5).held(key)).isNull();
-        assertThatCode(() -> readNothing(key)).doesNotThrowAnyException();
+        assertThat(script.node(4).storedRecord(key)).isNull();
+        assertThat(script.node(5).storedRecord(key)).isNull();
+        assertThatCode(() -> recordEmptyRead(key)).doesNotThrowAnyException();
     }
 }

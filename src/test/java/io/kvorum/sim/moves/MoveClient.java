@@ -1,6 +1,5 @@
 package io.kvorum.sim.moves;
 
-import io.kvorum.testing.Requests;
 import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.quorum.QuorumLevel;
@@ -12,6 +11,7 @@ import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
+import io.kvorum.testing.Requests;
 import io.kvorum.version.Value;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
@@ -33,14 +33,14 @@ public record MoveClient(MoveScript script) {
     static final RequestOptions TO_ALL = RequestOptions.NONE.with(RequestFields.W, QuorumLevel.ALL);
 
     private static final long TIMEOUT_MILLIS = 1_000;
-    private static final int LISTED = 1_000;
+    private static final int LIST_LIMIT = 1_000;
 
     /** Formats the values in sorted order, as in {@code a+b}, or returns {@link #ABSENT}. */
     static String text(Versioned state) {
         return state.values().isEmpty()
                 ? ABSENT
                 : state.values().stream()
-                        .map(one -> one.value().asText())
+                        .map(sibling -> sibling.value().asText())
                         .sorted()
                         .collect(Collectors.joining("+"));
     }
@@ -50,7 +50,7 @@ public record MoveClient(MoveScript script) {
     }
 
     public String put(int at, String key, String value, RequestOptions options) {
-        return script.outcome(write(at, key, value, options).map(WRITTEN));
+        return script.awaitOutcome(write(at, key, value, options).map(WRITTEN));
     }
 
     String delete(int at, String key) {
@@ -62,43 +62,42 @@ public record MoveClient(MoveScript script) {
     }
 
     public String get(int at, String key, RequestOptions options) {
-        return script.outcome(read(at, key, options));
+        return script.awaitOutcome(read(at, key, options));
     }
 
     /** Lists all keys, joined by commas. */
     String keys(int at) {
-        return script.outcome(list(at, ""));
+        return script.awaitOutcome(list(at, ""));
     }
 
     /** Starts a write, or a delete if the value is null. */
     Future<WriteAnswer> write(int at, String key, String value, RequestOptions options) {
         WriteRequest request =
                 Requests.write(key, value == null ? null : Value.text(value), options, deadline(), false);
-        return ask(at, new CoordinatorMessages.Write(request));
+        return send(at, new CoordinatorMessages.Write(request));
     }
 
     /** Starts an increment, which takes a Paxos round. The result is the new sum. */
     Future<String> add(int at, String key) {
-        WriteRequest request =
-                WriteRequest.patch(key, RequestOptions.NONE.with(RequestFields.ADD, 1L), deadline());
-        return ask(at, new CoordinatorMessages.Write(request)).map(answer -> text(answer.versioned()));
+        WriteRequest request = WriteRequest.patch(key, RequestOptions.NONE.with(RequestFields.ADD, 1L), deadline());
+        return send(at, new CoordinatorMessages.Write(request)).map(response -> text(response.versioned()));
     }
 
     Future<String> read(int at, String key, RequestOptions options) {
-        return ask(at, new CoordinatorMessages.Read(new ReadRequest(key, options, deadline())))
-                .map(answer -> text(answer.versioned()));
+        return send(at, new CoordinatorMessages.Read(new ReadRequest(key, options, deadline())))
+                .map(response -> text(response.versioned()));
     }
 
     Future<String> list(int at, String prefix) {
         ListRequest request =
-                new ListRequest(RequestOptions.NONE.with(RequestFields.PREFIX, prefix), null, LISTED, deadline());
-        return ask(at, new CoordinatorMessages.ListKeys(request))
+                new ListRequest(RequestOptions.NONE.with(RequestFields.PREFIX, prefix), null, LIST_LIMIT, deadline());
+        return send(at, new CoordinatorMessages.ListKeys(request))
                 .map(page -> page.entries().stream().map(ListEntry::key).collect(Collectors.joining(",")));
     }
 
     /** Times out slightly after the request's deadline, so that the node's own failure arrives first. */
-    private <A> Future<A> ask(int at, BusMessage<A> question) {
-        return script.ask(at, question, TIMEOUT_MILLIS + 100);
+    private <A> Future<A> send(int at, BusMessage<A> message) {
+        return script.send(at, message, TIMEOUT_MILLIS + 100);
     }
 
     private long deadline() {

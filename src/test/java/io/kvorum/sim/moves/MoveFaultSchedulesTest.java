@@ -2,8 +2,8 @@ package io.kvorum.sim.moves;
 
 import static io.kvorum.sim.moves.MoveClient.IF_ABSENT;
 import static io.kvorum.sim.moves.MoveClient.WRITTEN;
-import static io.kvorum.sim.moves.MoveScript.cutAround;
 import static io.kvorum.sim.moves.MoveScript.ids;
+import static io.kvorum.sim.moves.MoveScript.partitionAround;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.sim.moves.MoveScript.Stage;
@@ -25,17 +25,17 @@ class MoveFaultSchedulesTest {
     private final MoveTraffic traffic = new MoveTraffic(script);
 
     private void moveUntil(Stage stage) {
-        script.wish(1, 2, 4);
-        script.reach(stage);
+        script.requestMoveTo(1, 2, 4);
+        script.advanceTo(stage);
     }
 
     @Tag("long")
     @ParameterizedTest
     @EnumSource
-    void move_ends_after_a_crash_of_the_proposer_and_the_newcomer(Stage stage) {
+    void move_completes_after_a_crash_of_the_proposer_and_the_newcomer(Stage stage) {
         moveUntil(stage);
-        script.kill(1, 4);
-        script.pass(OUTAGE_MILLIS);
+        script.crash(1, 4);
+        script.advance(OUTAGE_MILLIS);
         script.start(1, 4);
 
         traffic.assertNothingLostAmong(1, 2, 4);
@@ -44,10 +44,10 @@ class MoveFaultSchedulesTest {
     @Tag("long")
     @ParameterizedTest
     @EnumSource
-    void move_ends_after_a_cut_between_the_proposer_and_the_other_voters(Stage stage) {
+    void move_completes_after_a_partition_between_the_proposer_and_the_other_voters(Stage stage) {
         moveUntil(stage);
-        script.drop(cutAround("14"));
-        script.pass(OUTAGE_MILLIS);
+        script.drop(partitionAround("14"));
+        script.advance(OUTAGE_MILLIS);
         script.drop("");
 
         traffic.assertNothingLostAmong(1, 2, 4);
@@ -56,7 +56,7 @@ class MoveFaultSchedulesTest {
     @Tag("long")
     @ParameterizedTest
     @EnumSource
-    void cancel_ends_the_move_in_the_same_way_for_all(Stage stage) {
+    void all_nodes_agree_on_the_outcome_of_a_cancel(Stage stage) {
         boolean isTooLate = stage.compareTo(Stage.SWITCH_PROPOSED) >= 0;
         script.hold(isTooLate ? "" : ".* transfer");
         moveUntil(stage);
@@ -70,8 +70,8 @@ class MoveFaultSchedulesTest {
     void switch_that_only_its_proposer_knows_outlives_the_proposer_and_a_cancel() {
         moveUntil(Stage.SWITCH_PROPOSED);
         script.drop("1>. (?!elect).*|.>1 .*|[23]>. prepare");
-        script.reach(Stage.SWITCHED);
-        script.kill(1);
+        script.advanceTo(Stage.SWITCHED);
+        script.crash(1);
         assertThat(script.topology(2).layout().isMoving()).isTrue();
         script.drop("");
 
@@ -90,7 +90,7 @@ class MoveFaultSchedulesTest {
         // Only node 1 learns that the transfer is done.
         script.drop("4>[23] voters|[23]>4 voters");
         script.copyButHoldSwitch();
-        script.drop(cutAround("14"));
+        script.drop(partitionAround("14"));
         script.hold("");
         assertThat(script.cancel(2)).isEqualTo("ok");
 
@@ -102,9 +102,9 @@ class MoveFaultSchedulesTest {
 
     @Test
     void minority_of_the_voters_does_not_cancel_while_the_majority_switches() {
-        script.wish(1, 2, 4);
+        script.requestMoveTo(1, 2, 4);
         script.copyButHoldSwitch();
-        script.drop(cutAround("3"));
+        script.drop(partitionAround("3"));
         script.release();
 
         assertThat(script.cancel(3)).startsWith("outcome_unknown");
@@ -114,26 +114,26 @@ class MoveFaultSchedulesTest {
 
     @Test
     void move_does_not_begin_while_a_member_may_be_restarting() {
-        script.wish(1, 2, 4);
-        script.kill(3);
-        script.pass(2_000);
+        script.requestMoveTo(1, 2, 4);
+        script.crash(3);
+        script.advance(2_000);
 
         assertThat(script.topology(1).layout().isMoving()).isFalse();
-        assertThat(script.status(1).waitsFor()).isEqualTo(ids(3));
+        assertThat(script.moveStatus(1).waitsFor()).isEqualTo(ids(3));
         script.start(3);
         traffic.assertNothingLostAmong(1, 2, 4);
     }
 
     @Tag("long")
     @Test
-    void move_whose_next_layout_lacks_a_quorum_is_called_off_and_begins_again() {
-        script.wish(1, 4, 5);
-        script.reach(Stage.COPYING);
-        script.kill(4, 5);
-        script.pass(1_000);
+    void move_whose_next_layout_lacks_a_quorum_is_aborted_and_begins_again() {
+        script.requestMoveTo(1, 4, 5);
+        script.advanceTo(Stage.COPYING);
+        script.crash(4, 5);
+        script.advance(1_000);
         assertThat(script.client().put(1, "key", "early")).startsWith("write_quorum_unavailable");
 
-        script.pass(4_000);
+        script.advance(4_000);
         assertThat(script.client().put(1, "key", "late")).isEqualTo(WRITTEN);
         script.start(4, 5);
         traffic.assertNothingLostAmong(1, 4, 5);

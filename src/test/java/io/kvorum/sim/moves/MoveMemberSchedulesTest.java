@@ -25,19 +25,19 @@ class MoveMemberSchedulesTest {
     private final MoveTraffic traffic = new MoveTraffic(script);
 
     private void moveUntil(boolean switched) {
-        script.wish(1, 2, 4);
+        script.requestMoveTo(1, 2, 4);
         script.copyButHoldSwitch();
         if (switched) {
             script.release();
-            script.reach(Stage.SWITCHED);
+            script.advanceTo(Stage.SWITCHED);
         }
     }
 
     @ParameterizedTest
     @CsvSource({"2, false", "2, true", "4, false", "4, true"})
-    void next_replica_loses_its_disk(int loser, boolean switched) {
+    void nothing_is_lost_when_a_replica_of_the_next_layout_loses_its_disk(int victim, boolean switched) {
         moveUntil(switched);
-        script.restartOnEmptyDisk(loser);
+        script.restartOnEmptyDisk(victim);
         // The held proposal is never delivered, and the next one takes the lost disk into account.
         script.hold("");
 
@@ -45,9 +45,9 @@ class MoveMemberSchedulesTest {
     }
 
     @Test
-    void newcomer_that_lost_its_copies_is_switched_to_by_a_proposal_from_before() {
-        script.wish(1, 2, 4);
-        script.reach(Stage.SWITCH_PROPOSED);
+    void nothing_is_lost_when_the_newcomer_loses_its_disk_after_the_switch_was_proposed() {
+        script.requestMoveTo(1, 2, 4);
+        script.advanceTo(Stage.SWITCH_PROPOSED);
         script.restartOnEmptyDisk(4);
 
         traffic.assertNothingLostAmong(1, 2, 4);
@@ -55,12 +55,12 @@ class MoveMemberSchedulesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void member_that_was_to_stay_is_let_go(boolean switched) {
-        script.wish(1, 2, 4, 5);
+    void nothing_is_lost_when_a_member_of_the_next_layout_is_forced_to_leave(boolean switched) {
+        script.requestMoveTo(1, 2, 4, 5);
         script.copyButHoldSwitch();
         if (switched) {
             script.release();
-            script.reach(Stage.SWITCHED);
+            script.advanceTo(Stage.SWITCHED);
         }
         assertThat(script.command(3, new CoordinatorMessages.Leave("node2", true)))
                 .isEqualTo("ok");
@@ -71,7 +71,7 @@ class MoveMemberSchedulesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void operator_joins_a_member_at_once(boolean switched) {
+    void nothing_is_lost_when_the_operator_adds_a_member_without_a_move(boolean switched) {
         moveUntil(switched);
         Member fifth = new Member("node5", SimSettings.address("node5"));
         assertThat(script.command(2, new CoordinatorMessages.Join(fifth))).isEqualTo("ok");
@@ -83,7 +83,7 @@ class MoveMemberSchedulesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void another_node_asks_to_join(boolean switched) {
+    void no_request_fails_when_another_node_asks_to_join(boolean switched) {
         moveUntil(switched);
         script.start(5);
         script.release();
@@ -93,7 +93,7 @@ class MoveMemberSchedulesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void confirmation_that_nothing_needs_changes_nothing(boolean switched) {
+    void unnecessary_confirmation_changes_nothing(boolean switched) {
         moveUntil(switched);
         assertThat(script.command(1, new CoordinatorMessages.Confirm())).isEqualTo("ok");
         script.release();
@@ -106,14 +106,14 @@ class MoveMemberSchedulesTest {
     void confirmation_after_the_death_of_most_voters_keeps_the_layout(boolean switched) {
         script.start(4, 5);
         script.awaitMembers(1, 2, 3, 4, 5);
-        assertThat(script.set(1, quorum(null, null, 3))).isEqualTo("ok");
+        assertThat(script.setLayout(1, quorum(null, null, 3))).isEqualTo("ok");
         script.awaitMembers(1, 2, 3, 4, 5);
         script.hold(".* transfer");
-        assertThat(script.set(1, quorum(2, 2, 1))).isEqualTo("ok");
-        script.reach(Stage.BEGUN);
+        assertThat(script.setLayout(1, quorum(2, 2, 1))).isEqualTo("ok");
+        script.advanceTo(Stage.BEGUN);
         if (switched) {
             script.release();
-            script.until(
+            script.await(
                     "the switch", () -> script.topology(1).layout().quorum().n() == 2);
         }
         script.drop(".* prepare");
@@ -122,11 +122,11 @@ class MoveMemberSchedulesTest {
                     .isEqualTo("ok");
         }
         script.release();
-        script.until(
+        script.await(
                 "the keys",
                 () -> !script.node(1).process().isReceiving()
                         && !script.node(2).process().isReceiving());
-        script.kill(3, 4, 5);
+        script.crash(3, 4, 5);
         script.drop("");
 
         assertThat(script.command(1, new CoordinatorMessages.Confirm())).isEqualTo("ok");
@@ -137,12 +137,12 @@ class MoveMemberSchedulesTest {
     }
 
     @Test
-    void next_replica_that_keeps_its_mark_but_lacks_its_settled_list_has_the_move_called_off() throws IOException {
-        script.wish(1, 2, 4);
+    void move_is_aborted_when_a_next_replica_loses_only_its_settled_list() throws IOException {
+        script.requestMoveTo(1, 2, 4);
         script.hold("4>. transfer");
-        script.reach(Stage.COPYING);
-        script.until("the move at node 2", () -> script.topology(2).layout().isMoving());
-        script.kill(2);
+        script.advanceTo(Stage.COPYING);
+        script.await("the move at node 2", () -> script.topology(2).layout().isMoving());
+        script.crash(2);
         script.node(2).disk().delete("settled.json");
         script.start(2);
         script.release();

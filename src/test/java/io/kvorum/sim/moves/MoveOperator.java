@@ -32,13 +32,13 @@ import java.util.stream.Stream;
 final class MoveOperator {
     private static final long MILLI = 1_000_000;
     private static final long TIMEOUT_MILLIS = 30_000;
-    private static final long AGAIN_NANOS = 500 * MILLI;
+    private static final long RETRY_DELAY_NANOS = 500 * MILLI;
     private static final int MAX_MEMBERS = 6;
 
     private final SimCluster cluster;
     private final MoveScenario scenario;
     private final MoveHistory moves;
-    private final MoveDeaths deaths;
+    private final MoveOutages outages;
     private final Random random;
     /** The ids of all nodes that have been used in this run. */
     private final Set<String> started = new TreeSet<>();
@@ -46,13 +46,13 @@ final class MoveOperator {
     /** Tests whether the latest action has taken effect. Null if there is nothing to wait for, as after a cancel. */
     private Predicate<Topology> goal;
     /** Incremented by each action and cancel. A command is retried only while its generation is the current one. */
-    private int turn;
+    private int generation;
 
     /** The number of commands that are in flight or waiting for a retry. */
-    private int unanswered;
+    private int pendingCommands;
 
-    MoveOperator(SimCluster cluster, MoveScenario scenario, MoveDeaths deaths, Random random) {
-        this.deaths = deaths;
+    MoveOperator(SimCluster cluster, MoveScenario scenario, MoveOutages outages, Random random) {
+        this.outages = outages;
         this.cluster = cluster;
         this.scenario = scenario;
         this.moves = cluster.moves();
@@ -60,21 +60,21 @@ final class MoveOperator {
         List<SimNode> founders = cluster.nodes().subList(0, scenario.settings().nodes());
         for (SimNode founder : founders) {
             started.add(founder.id());
-            namePeers(founder, founders.stream().map(SimNode::id).toList());
+            configurePeers(founder, founders.stream().map(SimNode::id).toList());
         }
     }
 
     /** Whether the latest action has taken effect, and no command or move is in progress. */
     boolean isDone() {
-        return unanswered == 0 && moves.isAtRest() && (goal == null || goal.test(moves.newest()));
+        return pendingCommands == 0 && moves.isStable() && (goal == null || goal.test(moves.newest()));
     }
 
     boolean hasGoal() {
-        return goal != null || unanswered > 0;
+        return goal != null || pendingCommands > 0;
     }
 
-    void act(Action action) {
-        turn++;
+    void perform(Action action) {
+        generation++;
         goal = null;
         cluster.trace("operator: " + action, "operator");
         Topology topology = moves.newest();
@@ -83,32 +83,32 @@ final class MoveOperator {
             case SHRINK -> shrink(topology);
             case READMIT -> readmit(topology);
             case QUORUM -> changeQuorum(topology);
-            case DEATH -> deaths.strike();
-            case REVIVE -> deaths.revive();
-            case REPLACE -> replace(deaths.deadMembers());
-            case LEAVE -> remove(deaths.spareMembers(), List.of());
+            case DEATH -> outages.killMemberOrZone();
+            case REVIVE -> outages.revive();
+            case REPLACE -> replace(outages.deadMembers());
+            case LEAVE -> remove(outages.removableMembers(), List.of());
             case ZONES -> {
                 boolean on = topology.layout().zones().isEmpty();
-                set(
+                setLayout(
                         new LayoutRequest(null, null, null, on, null),
-                        now -> now.layout().zones().isEmpty() != on);
+                        current -> current.layout().zones().isEmpty() != on);
             }
         }
     }
 
     private void grow(Topology topology) {
         int members = topology.members().size();
-        int least = members == 1 ? 2 : 1;
-        int count = Math.min(least + random.nextInt(4 - least), scenario.hasDeaths() ? 2 : MAX_MEMBERS - members);
-        if (count >= least && unused().size() >= count) {
+        int minCount = members == 1 ? 2 : 1;
+        int count = Math.min(minCount + random.nextInt(4 - minCount), scenario.hasDeaths() ? 2 : MAX_MEMBERS - members);
+        if (count >= minCount && unusedNodes().size() >= count) {
             List<String> ids = startEmpty(count);
-            goal = now -> now.memberIds().containsAll(ids);
+            goal = current -> current.memberIds().containsAll(ids);
         }
     }
 
     private void replace(List<String> dead) {
-        List<SimNode> spare = unused().stream()
-                .filter(node -> dead.stream().anyMatch(id -> deaths.zoneOf(id) == deaths.zoneOf(node.id())))
+        List<SimNode> spare = unusedNodes().stream()
+                .filter(node -> dead.stream().anyMatch(id -> outages.zoneOf(id) == outages.zoneOf(node.id())))
                 .limit(dead.size())
                 .toList();
         if (!spare.isEmpty()) {
@@ -125,14 +125,14 @@ final class MoveOperator {
      * member list instead.
      */
     private void remove(List<String> leavers, List<String> newcomers) {
-        goal = now ->
-                leavers.stream().noneMatch(now::isMember) && now.memberIds().containsAll(newcomers);
-        if (scenario.isCalm() || random.nextBoolean()) {
-            leavers.forEach(id -> insist(new CoordinatorMessages.Leave(id, false), turn));
+        goal = current -> leavers.stream().noneMatch(current::isMember)
+                && current.memberIds().containsAll(newcomers);
+        if (scenario.isFaultFree() || random.nextBoolean()) {
+            leavers.forEach(id -> sendWithRetries(new CoordinatorMessages.Leave(id, false), generation));
         } else {
-            List<String> staying = Stream.concat(deaths.without(leavers).stream(), newcomers.stream())
+            List<String> staying = Stream.concat(outages.membersExcept(leavers).stream(), newcomers.stream())
                     .toList();
-            set(new LayoutRequest(null, null, null, null, staying), goal);
+            setLayout(new LayoutRequest(null, null, null, null, staying), goal);
         }
     }
 
@@ -146,7 +146,7 @@ final class MoveOperator {
         int fewest = staying.size() > 3 ? 3 : 1;
         List<String> ids = staying.subList(0, fewest + random.nextInt(Math.max(1, staying.size() - fewest)));
         Integer n = ids.size() < moves.quorums().get(0).n() ? Integer.valueOf(ids.size()) : null;
-        set(new LayoutRequest(n, null, null, null, ids), now -> Set.copyOf(now.memberIds())
+        setLayout(new LayoutRequest(n, null, null, null, ids), current -> Set.copyOf(current.memberIds())
                 .equals(Set.copyOf(ids)));
     }
 
@@ -156,29 +156,30 @@ final class MoveOperator {
             if (!topology.isNode(id) && topology.lastKnown(id).isPresent()) {
                 ids.add(id);
                 cluster.coverage().count("departed node named again");
-                cluster.time().after(random.nextLong(AGAIN_NANOS), () -> start(cluster.node(id)));
+                cluster.time().schedule(random.nextLong(RETRY_DELAY_NANOS), () -> start(cluster.node(id)));
             }
         }
-        set(new LayoutRequest(null, null, null, null, ids), now -> now.memberIds()
+        setLayout(new LayoutRequest(null, null, null, null, ids), current -> current.memberIds()
                 .containsAll(ids));
     }
 
     private void changeQuorum(Topology topology) {
         int members = topology.members().size();
         List<QuorumSpec> others = scenario.quorums().stream()
-                .filter(spec -> !spec.equals(moves.quorums().get(0)) && spec.n() <= members + unused().size())
+                .filter(spec -> !spec.equals(moves.quorums().get(0))
+                        && spec.n() <= members + unusedNodes().size())
                 .toList();
         if (others.isEmpty()) {
             return;
         }
         QuorumSpec spec = others.get(random.nextInt(others.size()));
         startEmpty(Math.max(0, spec.n() - members));
-        set(
+        setLayout(
                 new LayoutRequest(spec.n(), spec.w(), spec.r(), null, null),
-                now -> spec.equals(now.layout().quorum()));
+                current -> spec.equals(current.layout().quorum()));
     }
 
-    private List<SimNode> unused() {
+    private List<SimNode> unusedNodes() {
         return cluster.nodes().stream()
                 .filter(node -> !started.contains(node.id()))
                 .toList();
@@ -186,12 +187,12 @@ final class MoveOperator {
 
     /** Starts up to this many unused nodes, and returns their ids. */
     List<String> startEmpty(int count) {
-        return startEmpty(unused().stream().limit(count).toList());
+        return startEmpty(unusedNodes().stream().limit(count).toList());
     }
 
     private List<String> startEmpty(List<SimNode> nodes) {
         for (SimNode node : nodes) {
-            nameMemberToJoin(node);
+            configureJoin(node);
             start(node);
         }
         return nodes.stream().map(SimNode::id).toList();
@@ -199,7 +200,7 @@ final class MoveOperator {
 
     private void start(SimNode node) {
         started.add(node.id());
-        moves.recall(node);
+        moves.reinstate(node);
         node.start();
     }
 
@@ -207,10 +208,10 @@ final class MoveOperator {
      * Sets {@code cluster.join} for the node's next start. Prefers a member that has a member list on disk, because two
      * empty nodes that point at each other never find the cluster.
      */
-    void nameMemberToJoin(SimNode node) {
+    void configureJoin(SimNode node) {
         List<String> others = new ArrayList<>(moves.newest().memberIds());
         others.remove(node.id());
-        others.removeIf(deaths::isDead);
+        others.removeIf(outages::isDead);
         Collections.rotate(others, -random.nextInt(others.size()));
         String member = others.stream()
                 .filter(id -> cluster.node(id).disk().files().containsKey("cluster.json"))
@@ -223,7 +224,7 @@ final class MoveOperator {
      * Sets {@code cluster.peers} for the node's next start. Unlike {@code cluster.join}, this does not make a departed
      * node rejoin.
      */
-    private void namePeers(SimNode node, List<String> ids) {
+    private void configurePeers(SimNode node, List<String> ids) {
         JsonArray peers = new JsonArray();
         ids.stream()
                 .filter(id -> !id.equals(node.id()))
@@ -231,8 +232,8 @@ final class MoveOperator {
         configure(node, new JsonObject().put("peers", peers));
     }
 
-    private void configure(SimNode node, JsonObject others) {
-        node.configure(scenario.config(cluster.nodes().indexOf(node), others));
+    private void configure(SimNode node, JsonObject discovery) {
+        node.configure(scenario.config(cluster.nodes().indexOf(node), discovery));
     }
 
     /**
@@ -241,7 +242,7 @@ final class MoveOperator {
      */
     void dropJoinFlags() {
         Topology topology = moves.newest();
-        started.stream().filter(topology::knows).forEach(id -> namePeers(cluster.node(id), topology.memberIds()));
+        started.stream().filter(topology::knows).forEach(id -> configurePeers(cluster.node(id), topology.memberIds()));
     }
 
     /** Stops a random subset of the departed nodes, after draining their requests. */
@@ -250,86 +251,88 @@ final class MoveOperator {
             SimNode node = cluster.node(id);
             if (!moves.newest().isNode(id) && moves.serves(node) && random.nextBoolean()) {
                 moves.retire(node);
-                cluster.time().run(SimSettings.TIMEOUT_MILLIS * MILLI);
+                cluster.time().advance(SimSettings.TIMEOUT_MILLIS * MILLI);
                 node.stop();
             }
         }
     }
 
-    private void set(LayoutRequest request, Predicate<Topology> effect) {
+    private void setLayout(LayoutRequest request, Predicate<Topology> effect) {
         goal = effect;
-        insist(new CoordinatorMessages.SetLayout(request, false), turn);
+        sendWithRetries(new CoordinatorMessages.SetLayout(request, false), generation);
     }
 
     void cancel() {
         goal = null;
-        insist(new CoordinatorMessages.CancelMove(), ++turn);
+        sendWithRetries(new CoordinatorMessages.CancelMove(), ++generation);
     }
 
     /** Abandons the current goal, and stops all retries. */
     void giveUp() {
-        turn++;
+        generation++;
         goal = null;
     }
 
     /** Lowers N to the number of members, if too many have left without a move. */
-    void fitCopies() {
+    void lowerNToMemberCount() {
         int members = moves.newest().members().size();
         if (members < moves.quorums().get(0).n()) {
-            set(
+            setLayout(
                     new LayoutRequest(members, null, null, null, null),
-                    now -> now.members().size() >= moves.quorums().get(0).n());
+                    current ->
+                            current.members().size() >= moves.quorums().get(0).n());
         }
     }
 
-    private void insist(BusMessage<?> question, int ofTurn) {
-        unanswered++;
-        ask(anyMember(), question, succeeded -> cluster.time().after(succeeded ? 0 : AGAIN_NANOS, () -> {
-            unanswered--;
-            if (!succeeded && turn == ofTurn) {
-                insist(question, ofTurn);
+    private void sendWithRetries(BusMessage<?> command, int commandGeneration) {
+        pendingCommands++;
+        send(randomMember(), command, succeeded -> cluster.time().schedule(succeeded ? 0 : RETRY_DELAY_NANOS, () -> {
+            pendingCommands--;
+            if (!succeeded && generation == commandGeneration) {
+                sendWithRetries(command, commandGeneration);
             }
         }));
     }
 
-    SimNode anyMember() {
-        List<String> ids = deaths.without(deaths.deadMembers());
+    SimNode randomMember() {
+        List<String> ids = outages.membersExcept(outages.deadMembers());
         return cluster.node(ids.get(random.nextInt(ids.size())));
     }
 
     /**
      * Sends a command once.
      *
-     * @param ended called once, with whether the command succeeded. A cancel that arrives after the switch counts as a
+     * @param onComplete called once, with whether the command succeeded. A cancel that arrives after the switch counts as a
      *     success, because a retry would be pointless
      */
-    void ask(SimNode node, BusMessage<?> question, Consumer<Boolean> ended) {
+    void send(SimNode node, BusMessage<?> command, Consumer<Boolean> onComplete) {
         if (!node.isUp()) {
-            ended.accept(false);
+            onComplete.accept(false);
             return;
         }
-        cluster.log(() -> "operator asks " + node.id() + ": " + question);
-        io.vertx.core.Promise<Object> answer = io.vertx.core.Promise.promise();
+        cluster.log(() -> "operator asks " + node.id() + ": " + command);
+        io.vertx.core.Promise<Object> response = io.vertx.core.Promise.promise();
         // A node that loses power does not reset its connections, so only a timeout ends the wait.
-        SimTime.Cancel timeout = cluster.time().after(TIMEOUT_MILLIS * MILLI / 2, () -> answer.tryFail("no answer"));
+        SimTime.Timer timeout =
+                cluster.time().schedule(TIMEOUT_MILLIS * MILLI / 2, () -> response.tryFail("no answer"));
         node.receive(
-                question,
+                command,
                 TIMEOUT_MILLIS,
-                told -> told.onComplete(answer::tryComplete, answer::tryFail),
-                () -> answer.tryFail("reset"));
-        answer.future().onComplete((result, failure) -> {
+                reply -> reply.onComplete(response::tryComplete, response::tryFail),
+                () -> response.tryFail("reset"));
+        response.future().onComplete((result, failure) -> {
             timeout.cancel();
             cluster.log(() ->
                     "operator hears from " + node.id() + ": " + (failure == null ? "done" : failure.getMessage()));
             if (failure instanceof KvorumException known) {
                 cluster.coverage().count("operator heard " + known.code().code());
             }
-            ended.accept(failure == null || isLateCancel(question, failure));
+            onComplete.accept(failure == null || isLateCancel(command, failure));
         });
     }
 
-    private static boolean isLateCancel(BusMessage<?> question, Throwable failure) {
-        return question instanceof CoordinatorMessages.CancelMove
+    private static boolean isLateCancel(BusMessage<?> command, Throwable failure) {
+        return command instanceof CoordinatorMessages.CancelMove
                 && failure instanceof KvorumException known
                 && known.code() == FailureCode.MEMBER_CONFLICT;
     }

@@ -26,7 +26,7 @@ class MoveRecordSchedulesTest {
     private static final String KEY = "key";
     private static final String ONE_COPY = "{\"quorum\":{\"n\":1}}";
     /** Long enough for the cleanup and the expiry sweep to scan all records. */
-    private static final long WALK_MILLIS = 11_000;
+    private static final long SCAN_MILLIS = 11_000;
 
     /** Members refuse values of this age from a departed node. */
     private static final long OLD_MILLIS = (SimSettings.SHORT_KEEP_SECONDS / 2 + 1) * 1_000L;
@@ -34,15 +34,15 @@ class MoveRecordSchedulesTest {
     private static final long PURGE_MILLIS = (SimSettings.SHORT_KEEP_SECONDS + 20) * 1_000L;
 
     @Test
-    void newcomer_copies_from_every_present_replica() {
+    void newcomer_copies_from_every_current_replica() {
         MoveScript script = MoveScript.of(3);
-        script.plant(KEY, "v", 2, 3);
-        script.wish(1, 2, 4);
+        script.injectWrite(KEY, "v", 2, 3);
+        script.requestMoveTo(1, 2, 4);
         script.hold("4>[23] transfer");
-        script.reach(Stage.COPYING);
-        script.pass(200);
-        assertThat(script.status(1)).as("what the switch waits for").isNotNull();
-        assertThat(script.status(1).waitsFor()).isEqualTo(ids(4));
+        script.advanceTo(Stage.COPYING);
+        script.advance(200);
+        assertThat(script.moveStatus(1)).as("what the switch waits for").isNotNull();
+        assertThat(script.moveStatus(1).waitsFor()).isEqualTo(ids(4));
 
         script.release();
         script.awaitMembers(1, 2, 4);
@@ -50,13 +50,13 @@ class MoveRecordSchedulesTest {
     }
 
     @Test
-    void source_gives_no_keys_before_it_knows_of_the_move() {
+    void source_transfers_no_keys_before_it_knows_of_the_move() {
         MoveScript script = MoveScript.of(3);
-        script.wish(1, 4, 5);
-        script.reach(Stage.BEGIN_PROPOSED);
+        script.requestMoveTo(1, 4, 5);
+        script.advanceTo(Stage.BEGIN_PROPOSED);
         script.drop("[23]>[145] .*|[23]>. prepare|[145]>[23] (?!transfer).*");
-        script.reach(Stage.COPYING);
-        script.pass(100);
+        script.advanceTo(Stage.COPYING);
+        script.advance(100);
         assertThat(script.client().put(2, KEY, "v")).isEqualTo(WRITTEN);
         assertThat(script.topology(2).layout().isMoving()).isFalse();
 
@@ -71,15 +71,15 @@ class MoveRecordSchedulesTest {
         MoveScript script = new MoveScript(4)
                 .configure(MoveScript.PURGING)
                 .configure("{\"repair\":\"blocking\"}")
-                .found();
-        script.wish(1, 2, 3);
+                .bootstrap();
+        script.requestMoveTo(1, 2, 3);
         script.awaitMembers(1, 2, 3);
-        script.plant(KEY, "v", 1, 2, 3);
-        script.pass(SimSettings.SHORT_KEEP_SECONDS * 1_000L);
+        script.injectWrite(KEY, "v", 1, 2, 3);
+        script.advance(SimSettings.SHORT_KEEP_SECONDS * 1_000L);
         script.hold(".* transfer");
-        script.wish(1, 5, 6);
-        script.reach(Stage.COPYING);
-        script.pass(10);
+        script.requestMoveTo(1, 5, 6);
+        script.advanceTo(Stage.COPYING);
+        script.advance(10);
         script.drop("4>. repair");
         assertThat(script.client().get(4, KEY)).isNotEqualTo("v");
         assertThat(script.holders(KEY, "v", 5, 6))
@@ -93,12 +93,12 @@ class MoveRecordSchedulesTest {
 
     @Test
     void member_keeps_its_copies_while_the_switch_takes_long() {
-        MoveScript script = new MoveScript(2).configure(ONE_COPY).found();
-        String key = script.keyWhose(1, ids(2)::equals);
-        script.plant(key, "v", 2);
-        script.wish(1);
+        MoveScript script = new MoveScript(2).configure(ONE_COPY).bootstrap();
+        String key = script.findKey(1, ids(2)::equals);
+        script.injectWrite(key, "v", 2);
+        script.requestMoveTo(1);
         script.copyButHoldSwitch();
-        script.pass(WALK_MILLIS);
+        script.advance(SCAN_MILLIS);
         script.release();
 
         script.awaitMembers(1);
@@ -106,66 +106,66 @@ class MoveRecordSchedulesTest {
     }
 
     @Test
-    void plain_writes_and_rounds_of_one_key_follow_each_other_through_a_move() {
+    void plain_and_paxos_writes_of_one_key_stay_ordered_through_a_move() {
         MoveScript script = MoveScript.of(3);
         MoveClient client = script.client();
-        script.plant(KEY, "10", 1, 2);
-        script.wish(3, 4, 5);
+        script.injectWrite(KEY, "10", 1, 2);
+        script.requestMoveTo(3, 4, 5);
         script.hold(".* transfer");
-        script.reach(Stage.COPYING);
-        assertThat(script.outcome(client.add(4, KEY))).isEqualTo("11");
+        script.advanceTo(Stage.COPYING);
+        assertThat(script.awaitOutcome(client.add(4, KEY))).isEqualTo("11");
         assertThat(client.get(5, KEY)).isEqualTo("11");
         assertThat(client.put(2, KEY, "20")).isEqualTo(WRITTEN);
         script.release();
-        script.reach(Stage.SWITCH_PROPOSED);
-        assertThat(script.outcome(client.add(1, KEY))).isEqualTo("21");
+        script.advanceTo(Stage.SWITCH_PROPOSED);
+        assertThat(script.awaitOutcome(client.add(1, KEY))).isEqualTo("21");
         assertThat(client.get(2, KEY)).isEqualTo("21");
         assertThat(client.put(1, KEY, "30")).isEqualTo(WRITTEN);
 
         script.awaitMembers(3, 4, 5);
-        script.kill(1, 2, 3);
-        assertThat(script.outcome(client.add(5, KEY))).isEqualTo("31");
+        script.crash(1, 2, 3);
+        assertThat(script.awaitOutcome(client.add(5, KEY))).isEqualTo("31");
         assertThat(client.get(4, KEY)).isEqualTo("31");
     }
 
     @Test
-    void deletes_and_ends_from_before_and_during_a_move_hold_after_it() {
+    void deletes_and_expiries_from_before_and_during_a_move_survive_it() {
         MoveScript script = MoveScript.of(3);
         MoveClient client = script.client();
-        List.of("before", "during", "ending").forEach(key -> script.plant(key, "v", 1, 2, 3));
-        script.pass(1);
+        List.of("before", "during", "ending").forEach(key -> script.injectWrite(key, "v", 1, 2, 3));
+        script.advance(1);
         script.hold(".>3 replicate");
         assertThat(client.delete(1, "before")).isEqualTo(WRITTEN);
-        assertThat(client.put(1, "ending", "w", ending(5_000))).isEqualTo(WRITTEN);
+        assertThat(client.put(1, "ending", "w", withTtl(5_000))).isEqualTo(WRITTEN);
         script.hold("");
-        script.wish(3, 4, 5);
+        script.requestMoveTo(3, 4, 5);
         script.copyButHoldSwitch();
         assertThat(client.delete(2, "during")).isEqualTo(WRITTEN);
         script.hold("");
         script.awaitMembers(3, 4, 5);
-        script.kill(1, 2, 5);
+        script.crash(1, 2, 5);
 
         assertThat(client.keys(3)).isEqualTo("ending");
-        script.pass(5_000);
+        script.advance(5_000);
         assertThat(client.keys(3)).isEmpty();
     }
 
-    private static RequestOptions ending(long millis) {
+    private static RequestOptions withTtl(long millis) {
         return RequestOptions.NONE.with(RequestFields.TTL, Expiry.after(millis));
     }
 
     @Test
     void siblings_from_before_and_during_a_move_all_stay() {
         MoveScript script =
-                new MoveScript(3).configure("{\"conflicts\":\"siblings\"}").found();
-        script.plant(KEY, "a", 1, 2);
-        script.plant(KEY, "b", 2, 3);
-        script.wish(3, 4, 5);
+                new MoveScript(3).configure("{\"conflicts\":\"siblings\"}").bootstrap();
+        script.injectWrite(KEY, "a", 1, 2);
+        script.injectWrite(KEY, "b", 2, 3);
+        script.requestMoveTo(3, 4, 5);
         script.copyButHoldSwitch();
         assertThat(script.client().put(1, KEY, "c")).isEqualTo(WRITTEN);
         script.release();
         script.awaitMembers(3, 4, 5);
-        script.kill(1, 2, 3);
+        script.crash(1, 2, 3);
 
         assertThat(script.client().get(4, KEY)).isEqualTo("a+b+c");
     }
@@ -173,8 +173,8 @@ class MoveRecordSchedulesTest {
     @Test
     void hint_for_a_newcomer_is_delivered_after_the_switch() {
         MoveScript script =
-                new MoveScript(3).configure("{\"limits\":{\"hintRecords\":10}}").found();
-        script.wish(1, 2, 4);
+                new MoveScript(3).configure("{\"limits\":{\"hintRecords\":10}}").bootstrap();
+        script.requestMoveTo(1, 2, 4);
         script.copyButHoldSwitch();
         script.drop(".>4 replicate");
         assertThat(script.client().put(1, KEY, "v")).isEqualTo(WRITTEN);
@@ -183,32 +183,32 @@ class MoveRecordSchedulesTest {
         assertThat(script.holders(KEY, "v", 4)).isEmpty();
 
         script.drop(".* digests");
-        script.until("the hint", () -> script.node(4).held(KEY) != null);
+        script.await("the hint", () -> script.node(4).storedRecord(KEY) != null);
     }
 
     @Tag("long")
     @Test
-    void ended_value_is_forgotten_only_after_the_move() {
+    void expired_value_is_removed_only_after_the_move() {
         MoveScript script = MoveScript.of(3);
-        assertThat(script.client().put(1, KEY, "v", ending(2_000))).isEqualTo(WRITTEN);
-        script.wish(1, 2, 4);
+        assertThat(script.client().put(1, KEY, "v", withTtl(2_000))).isEqualTo(WRITTEN);
+        script.requestMoveTo(1, 2, 4);
         script.copyButHoldSwitch();
-        script.pass(2 * WALK_MILLIS);
+        script.advance(2 * SCAN_MILLIS);
         assertThat(script.holders(KEY, "v", 1, 2, 3, 4)).hasSize(4);
 
         script.release();
-        script.until("forgetting", () -> script.holders(KEY, "v", 1, 2, 4).isEmpty());
+        script.await("forgetting", () -> script.holders(KEY, "v", 1, 2, 4).isEmpty());
     }
 
     @Test
     void tombstone_that_a_newcomer_missed_is_not_purged_during_the_move() {
-        MoveScript script = new MoveScript(2).configure(MoveScript.PURGING).found();
-        script.plant(KEY, "v", 1, 2);
+        MoveScript script = new MoveScript(2).configure(MoveScript.PURGING).bootstrap();
+        script.injectWrite(KEY, "v", 1, 2);
         script.start(3);
         script.copyButHoldSwitch();
         script.drop(".>3 replicate");
         assertThat(script.client().delete(1, KEY)).isEqualTo(WRITTEN);
-        script.pass(PURGE_MILLIS);
+        script.advance(PURGE_MILLIS);
         script.drop("");
         script.release();
 
@@ -218,20 +218,20 @@ class MoveRecordSchedulesTest {
 
     @Tag("long")
     @Test
-    void newcomer_of_a_move_that_was_called_off_brings_no_purged_key_back() {
+    void newcomer_of_an_aborted_move_resurrects_no_purged_key() {
         MoveScript script =
-                MoveScript.withSlowTicks(2).configure(MoveScript.PURGING).found();
-        script.plant(KEY, "v", 1, 2);
+                MoveScript.withSlowTicks(2).configure(MoveScript.PURGING).bootstrap();
+        script.injectWrite(KEY, "v", 1, 2);
         script.drop("3>2 transfer");
         script.start(3);
-        script.until("the copy from node 1", () -> script.node(3).held(KEY) != null);
-        script.kill(3);
+        script.await("the copy from node 1", () -> script.node(3).storedRecord(KEY) != null);
+        script.crash(3);
         script.drop("");
-        script.pass(TimeUnit.HOURS.toMillis(1));
+        script.advance(TimeUnit.HOURS.toMillis(1));
         assertThat(script.client().delete(1, KEY)).isEqualTo(WRITTEN);
-        script.until(
+        script.await(
                 "the purge",
-                () -> script.node(1).held(KEY) == null && script.node(2).held(KEY) == null);
+                () -> script.node(1).storedRecord(KEY) == null && script.node(2).storedRecord(KEY) == null);
 
         script.start(3);
         script.awaitMembers(1, 2, 3);
@@ -239,24 +239,24 @@ class MoveRecordSchedulesTest {
     }
 
     @Test
-    void dropped_member_that_is_named_again_brings_no_purged_key_back() {
+    void readmitted_member_resurrects_no_purged_key() {
         MoveScript script = new MoveScript(3)
                 .configure(MoveScript.PURGING)
                 .configure("{\"quorum\":{\"n\":2}}")
-                .found();
-        String key = script.keyWhose(1, replicas -> replicas.contains("node3"));
+                .bootstrap();
+        String key = script.findKey(1, replicas -> replicas.contains("node3"));
         assertThat(script.client().put(1, key, "v")).isEqualTo(WRITTEN);
-        script.wish(1, 2);
+        script.requestMoveTo(1, 2);
         script.awaitMembers(1, 2);
         assertThat(script.holders(key, "v", 3)).containsExactly(3);
-        script.kill(3);
+        script.crash(3);
         assertThat(script.client().delete(1, key)).isEqualTo(WRITTEN);
-        script.until(
+        script.await(
                 "the purge",
-                () -> script.node(1).held(key) == null && script.node(2).held(key) == null);
+                () -> script.node(1).storedRecord(key) == null && script.node(2).storedRecord(key) == null);
 
         script.start(3);
-        script.wish(1, 2, 3);
+        script.requestMoveTo(1, 2, 3);
         script.awaitMembers(1, 2, 3);
         assertThat(script.client().get(3, key, FROM_ALL)).isEqualTo(ABSENT);
     }
@@ -266,37 +266,37 @@ class MoveRecordSchedulesTest {
         MoveScript script = new MoveScript(4)
                 .configure(MoveScript.PURGING)
                 .configure("{\"conflicts\":\"siblings\"}")
-                .found();
-        String key = script.keyWhose(1, replicas -> replicas.contains("node4"));
+                .bootstrap();
+        String key = script.findKey(1, replicas -> replicas.contains("node4"));
         script.client().put(4, key, "old");
-        script.pass(OLD_MILLIS);
-        script.wish(1, 2, 3);
-        script.reach(Stage.SWITCH_PROPOSED);
+        script.advance(OLD_MILLIS);
+        script.requestMoveTo(1, 2, 3);
+        script.advanceTo(Stage.SWITCH_PROPOSED);
 
         script.hold("4>. replicate");
         Future<String> write =
                 script.client().write(4, key, "new", RequestOptions.NONE).map(MoveClient.WRITTEN);
-        script.until("the switch", () -> IntStream.of(1, 2, 3)
+        script.await("the switch", () -> IntStream.of(1, 2, 3)
                 .noneMatch(at -> script.topology(at).isMember("node4")));
-        assertThat(script.holdsCalls()).isTrue();
+        assertThat(script.hasHeldCalls()).isTrue();
         script.release();
 
-        assertThat(script.outcome(write)).isEqualTo(MoveClient.WRITTEN);
+        assertThat(script.awaitOutcome(write)).isEqualTo(MoveClient.WRITTEN);
         assertThat(script.client().get(1, key)).isEqualTo("new+old");
     }
 
     @Test
     void read_at_a_joining_node_repairs_an_old_value() {
-        MoveScript script = new MoveScript(3).configure(MoveScript.PURGING).found();
+        MoveScript script = new MoveScript(3).configure(MoveScript.PURGING).bootstrap();
         script.drop(".>4 voters|4>. voters|.* \\S*digests");
-        script.plant(KEY, "v", 1, 2);
-        script.pass(OLD_MILLIS);
+        script.injectWrite(KEY, "v", 1, 2);
+        script.advance(OLD_MILLIS);
         script.start(4);
         assertThat(script.topology(3).isJoining("node4")).isTrue();
         assertThat(script.holders(KEY, "v", 3)).isEmpty();
 
         assertThat(script.client().get(4, KEY)).isEqualTo("v");
-        script.pass(200);
+        script.advance(200);
 
         assertThat(script.holders(KEY, "v", 3)).containsExactly(3);
     }

@@ -3,8 +3,8 @@ package io.kvorum.sim.moves;
 import static io.kvorum.sim.moves.MoveClient.IF_ABSENT;
 import static io.kvorum.sim.moves.MoveClient.LINEARIZABLE;
 import static io.kvorum.sim.moves.MoveClient.WRITTEN;
-import static io.kvorum.sim.moves.MoveScript.cutAround;
 import static io.kvorum.sim.moves.MoveScript.ids;
+import static io.kvorum.sim.moves.MoveScript.partitionAround;
 import static io.kvorum.sim.moves.MoveScript.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -31,7 +31,7 @@ class MoveRequestSchedulesTest {
     private final MoveClient client = script.client();
 
     private void stopBeforeTheSwitch() {
-        script.wish(3, 4, 5);
+        script.requestMoveTo(3, 4, 5);
         script.copyButHoldSwitch();
     }
 
@@ -43,22 +43,22 @@ class MoveRequestSchedulesTest {
         stopBeforeTheSwitch();
         script.drop("[12]>. prepare|[12]>[345] .*|[345]>[12] (?!prepare|elect).*");
         script.hold("");
-        script.until("the switch", () -> IntStream.of(3, 4, 5)
-                .allMatch(at -> script.node(at).votes() && script.topology(at).isMember("node5")));
+        script.await("the switch", () -> IntStream.of(3, 4, 5)
+                .allMatch(at -> script.node(at).canVote() && script.topology(at).isMember("node5")));
         assertThat(script.topology(1).layout().isMoving()).isTrue();
     }
 
     @Test
-    void write_with_an_id_waits_for_the_replica_that_has_it_and_leaves() {
-        script.wish(1, 2, 3, 4);
+    void forwarded_write_with_an_id_keeps_waiting_for_a_replica_that_leaves() {
+        script.requestMoveTo(1, 2, 3, 4);
         script.awaitMembers(1, 2, 3, 4);
-        String key = script.keyWhose(1, replicas -> replicas.get(0).equals("node4") && !replicas.contains("node1"));
+        String key = script.findKey(1, replicas -> replicas.get(0).equals("node4") && !replicas.contains("node1"));
         WriteId id = new WriteId(HybridTimestamp.ofMillis(script.nowMillis()), "client");
         script.hold("1>4 coordinate");
         Future<WriteAnswer> write = client.write(1, key, "v", IF_ABSENT.with(RequestFields.ID, id));
-        script.wish(1, 2, 3);
-        script.until("the switch", () -> !script.topology(1).isNode("node4"));
-        script.pass(2 * PeerSuspicion.RECHECK_MILLIS);
+        script.requestMoveTo(1, 2, 3);
+        script.await("the switch", () -> !script.topology(1).isNode("node4"));
+        script.advance(2 * PeerSuspicion.RECHECK_MILLIS);
 
         assertThat(write.isComplete()).as("%s", write).isFalse();
     }
@@ -72,7 +72,7 @@ class MoveRequestSchedulesTest {
     }
 
     @Test
-    void write_needs_its_quorum_of_the_present_replicas() {
+    void write_needs_its_quorum_of_the_current_replicas() {
         stopBeforeTheSwitch();
         script.drop(".>[12] replicate");
 
@@ -80,25 +80,25 @@ class MoveRequestSchedulesTest {
     }
 
     @Test
-    void read_and_list_during_the_copy_see_what_only_present_replicas_hold() {
-        script.plant(KEY, "v", 1, 2);
-        script.plant("listed", "v", 1, 2);
+    void read_and_list_during_the_copy_see_what_only_current_replicas_hold() {
+        script.injectWrite(KEY, "v", 1, 2);
+        script.injectWrite("listed", "v", 1, 2);
         script.hold(".* transfer|.>[12] (fetch|keys)");
-        script.wish(3, 4, 5);
-        script.reach(Stage.COPYING);
-        script.pass(10);
+        script.requestMoveTo(3, 4, 5);
+        script.advanceTo(Stage.COPYING);
+        script.advance(10);
         Future<String> read = client.read(4, KEY, RequestOptions.NONE);
         Future<String> list = client.list(5, "listed");
-        script.pass(100);
+        script.advance(100);
         script.release();
 
-        assertThat(script.outcome(read)).isEqualTo("v");
-        assertThat(script.outcome(list)).isEqualTo("listed");
+        assertThat(script.awaitOutcome(read)).isEqualTo("v");
+        assertThat(script.awaitOutcome(list)).isEqualTo("listed");
     }
 
     @Test
-    void node_that_has_not_heard_of_the_switch_reads_nothing_old() {
-        script.plant(KEY, "old", 1, 2, 3);
+    void node_that_missed_the_switch_serves_no_stale_read() {
+        script.injectWrite(KEY, "old", 1, 2, 3);
         switchUnknownTo1And2();
         assertThat(client.put(4, KEY, "new")).isEqualTo(WRITTEN);
 
@@ -106,7 +106,7 @@ class MoveRequestSchedulesTest {
     }
 
     @Test
-    void node_that_has_not_heard_of_the_switch_lists_nothing_old() {
+    void node_that_missed_the_switch_serves_no_stale_list() {
         switchUnknownTo1And2();
         assertThat(client.put(4, KEY, "new")).isEqualTo(WRITTEN);
 
@@ -125,7 +125,7 @@ class MoveRequestSchedulesTest {
     }
 
     @Test
-    void look_needs_a_majority_of_the_next_replicas() {
+    void linearizable_read_needs_a_majority_of_the_next_replicas() {
         stopBeforeTheSwitch();
         script.drop(".>[45] look");
 
@@ -133,7 +133,7 @@ class MoveRequestSchedulesTest {
     }
 
     @Test
-    void reservation_needs_a_majority_of_the_next_replicas() {
+    void prepare_needs_a_majority_of_the_next_replicas() {
         stopBeforeTheSwitch();
         script.drop(".>[45] reserve");
 
@@ -142,7 +142,7 @@ class MoveRequestSchedulesTest {
     }
 
     @Test
-    void write_of_a_round_needs_a_majority_of_the_next_replicas() {
+    void accept_needs_a_majority_of_the_next_replicas() {
         stopBeforeTheSwitch();
         script.drop(".>[45] accept");
 
@@ -153,63 +153,63 @@ class MoveRequestSchedulesTest {
      * Node 3 leaves, and is paused while nodes 1 and 2 are replaced. Those keep their stale data. Returns a key that
      * node 3 reads from them first.
      */
-    private String sleepThroughMove() {
-        script.wish(1, 2, 4);
+    private String pauseNode3ThroughMove() {
+        script.requestMoveTo(1, 2, 4);
         script.awaitMembers(1, 2, 4);
-        script.until(
+        script.await(
                 "the switch at node 3", () -> script.topology(3).memberIds().equals(ids(1, 2, 4)));
-        String key = script.keyWhose(3, ids(1, 2, 4)::equals);
-        script.plant(key, "old", 1, 2, 4);
-        script.pass(1_000);
+        String key = script.findKey(3, ids(1, 2, 4)::equals);
+        script.injectWrite(key, "old", 1, 2, 4);
+        script.advance(1_000);
         script.node(3).pause();
-        script.wish(4, 5, 6);
+        script.requestMoveTo(4, 5, 6);
         script.awaitMembers(4, 5, 6);
         script.drop(".>4 (replicate|fetch|keys)");
         return key;
     }
 
     @Test
-    void read_of_a_coordinator_that_slept_through_a_move_begins_again() {
-        String key = sleepThroughMove();
+    void coordinator_that_was_paused_through_a_move_retries_its_read() {
+        String key = pauseNode3ThroughMove();
         assertThat(client.put(5, key, "new")).isEqualTo(WRITTEN);
         Future<String> read = client.read(3, key, RequestOptions.NONE);
         script.node(3).resume();
 
-        assertThat(script.outcome(read)).isEqualTo("new");
+        assertThat(script.awaitOutcome(read)).isEqualTo("new");
     }
 
     @Test
-    void list_of_a_coordinator_that_slept_through_a_move_begins_again() {
-        sleepThroughMove();
+    void coordinator_that_was_paused_through_a_move_retries_its_list() {
+        pauseNode3ThroughMove();
         assertThat(client.put(5, "later", "v")).isEqualTo(WRITTEN);
         Future<String> list = client.list(3, "later");
         script.node(3).resume();
 
-        assertThat(script.outcome(list)).isEqualTo("later");
+        assertThat(script.awaitOutcome(list)).isEqualTo("later");
     }
 
     @Test
-    void write_of_a_coordinator_that_slept_through_a_move_reaches_the_new_replicas() {
-        sleepThroughMove();
+    void coordinator_that_was_paused_through_a_move_writes_to_the_new_replicas() {
+        pauseNode3ThroughMove();
         script.drop("");
         Future<String> write = client.write(3, KEY, "new", RequestOptions.NONE).map(WRITTEN);
         script.node(3).resume();
 
-        assertThat(script.outcome(write)).isEqualTo(WRITTEN);
+        assertThat(script.awaitOutcome(write)).isEqualTo(WRITTEN);
         assertThat(script.holders(KEY, "new", 4, 5, 6)).hasSizeGreaterThanOrEqualTo(2);
     }
 
     @Test
     void write_that_outlasts_a_move_is_acknowledged_by_the_new_replicas() {
-        script.wish(3, 4, 5);
-        script.reach(Stage.BEGIN_PROPOSED);
+        script.requestMoveTo(3, 4, 5);
+        script.advanceTo(Stage.BEGIN_PROPOSED);
         script.hold("2>[13] replicate");
         Future<WriteAnswer> write = client.write(2, KEY, "v", RequestOptions.NONE);
         script.awaitMembers(3, 4, 5);
         assertThat(write.isComplete()).isFalse();
         script.release();
 
-        assertThat(script.outcome(write.map(WRITTEN))).isEqualTo(WRITTEN);
+        assertThat(script.awaitOutcome(write.map(WRITTEN))).isEqualTo(WRITTEN);
         assertThat(write.result().quorumResult().nodes()).hasSize(2).isSubsetOf(ids(3, 4, 5));
     }
 
@@ -219,40 +219,40 @@ class MoveRequestSchedulesTest {
      */
     @Test
     void write_that_a_replica_stores_just_after_the_move_needs_the_next_replicas() {
-        script.wish(1, 4, 5);
-        script.reach(Stage.BEGIN_PROPOSED);
+        script.requestMoveTo(1, 4, 5);
+        script.advanceTo(Stage.BEGIN_PROPOSED);
         script.hold("[145]>[23] .*|[23]>[145] .*|2>3 .*|3>2 (?!replicate).*");
-        script.reach(Stage.BEGUN);
+        script.advanceTo(Stage.BEGUN);
         script.node(2).slowDisk(TimeUnit.MILLISECONDS.toNanos(100));
-        script.ask(2, new CoordinatorMessages.Learn(script.topology(1)), 1_000);
+        script.send(2, new CoordinatorMessages.Learn(script.topology(1)), 1_000);
         Future<WriteAnswer> write = client.write(3, KEY, "v", RequestOptions.NONE);
-        script.until("the move", () -> script.topology(2).layout().isMoving());
+        script.await("the move", () -> script.topology(2).layout().isMoving());
         assertThat(script.holders(KEY, "v", 2)).isEmpty();
         script.node(2).slowDisk(0);
-        script.until("the write", () -> !script.holders(KEY, "v", 2).isEmpty());
-        script.pass(10);
+        script.await("the write", () -> !script.holders(KEY, "v", 2).isEmpty());
+        script.advance(10);
 
         assertThat(write.isComplete()).as("acknowledged by 2 and 3 alone").isFalse();
         script.release();
-        assertThat(script.outcome(write.map(WRITTEN))).isEqualTo(WRITTEN);
+        assertThat(script.awaitOutcome(write.map(WRITTEN))).isEqualTo(WRITTEN);
         assertThat(script.holders(KEY, "v", 1, 4, 5)).hasSizeGreaterThanOrEqualTo(2);
     }
 
     @Test
-    void write_that_outlasts_the_disk_of_a_replica_that_took_it_is_brought_to_the_new_disk() {
-        assertThat(script.set(1, quorum(null, 3, 1))).isEqualTo("ok");
+    void write_in_flight_reaches_the_new_disk_of_a_replica_that_acknowledged_it_and_was_wiped() {
+        assertThat(script.setLayout(1, quorum(null, 3, 1))).isEqualTo("ok");
         script.awaitMembers(1, 2, 3);
         script.hold("1>3 replicate");
         Future<WriteAnswer> write = client.write(1, KEY, "v", RequestOptions.NONE);
-        script.pass(50);
+        script.advance(50);
         assertThat(script.holders(KEY, "v", 1, 2, 3)).containsExactly(1, 2);
         script.restartOnEmptyDisk(2);
         script.awaitMembers(1, 2, 3);
         assertThat(write.isComplete()).isFalse();
         script.release();
 
-        assertThat(script.outcome(write.map(WRITTEN))).isEqualTo(WRITTEN);
-        script.kill(1, 3);
+        assertThat(script.awaitOutcome(write.map(WRITTEN))).isEqualTo(WRITTEN);
+        script.crash(1, 3);
         assertThat(client.get(2, KEY)).isEqualTo("v");
     }
 
@@ -260,24 +260,24 @@ class MoveRequestSchedulesTest {
     void write_that_outlasts_a_change_of_w_needs_the_new_w() {
         script.hold("1>. replicate");
         Future<WriteAnswer> write = client.write(1, KEY, "v", RequestOptions.NONE);
-        assertThat(script.set(1, quorum(null, 3, 1))).isEqualTo("ok");
+        assertThat(script.setLayout(1, quorum(null, 3, 1))).isEqualTo("ok");
         script.awaitMembers(1, 2, 3);
         script.release();
 
-        assertThat(script.outcome(write.map(WRITTEN))).isEqualTo(WRITTEN);
+        assertThat(script.awaitOutcome(write.map(WRITTEN))).isEqualTo(WRITTEN);
         assertThat(write.result().quorumResult().nodes()).hasSize(3);
     }
 
     @Test
-    void node_that_lost_a_write_from_after_the_switch_does_not_answer_by_the_former_replicas() {
+    void node_that_lost_a_write_from_after_the_switch_does_not_rely_on_the_former_replicas() {
         switchUnknownTo1And2();
-        script.plant(KEY, "v", 3, 4);
-        script.drop(".* prepare|" + cutAround("123"));
+        script.injectWrite(KEY, "v", 3, 4);
+        script.drop(".* prepare|" + partitionAround("123"));
         script.restartOnEmptyDisk(3);
-        script.pass(2_000);
+        script.advance(2_000);
         script.drop("3>4 transfer|.>4 fetch|4>. replicate");
-        script.until("the switch", () -> script.topology(3).isMember("node5"));
-        script.pass(1_000);
+        script.await("the switch", () -> script.topology(3).isMember("node5"));
+        script.advance(1_000);
 
         assertThat(client.get(5, KEY)).startsWith("read_quorum_unavailable");
         script.drop("");
@@ -288,32 +288,32 @@ class MoveRequestSchedulesTest {
     @Test
     void list_survives_a_first_round_that_overtakes_its_blocking_repair() {
         MoveScript script =
-                new MoveScript(3).configure("{\"repair\":\"blocking\"}").found();
-        script.plant("lock", "plain", 1);
+                new MoveScript(3).configure("{\"repair\":\"blocking\"}").bootstrap();
+        script.injectWrite("lock", "plain", 1);
         script.hold("1>. replicate");
         Future<String> listed = script.client().list(1, "");
-        script.until("the repair", script::holdsCalls);
-        script.pass(10);
+        script.await("the repair", script::hasHeldCalls);
+        script.advance(10);
 
         script.hold("1>. replicate|.* accept");
         script.client().write(2, "lock", "mine", MoveClient.IF_ABSENT);
-        script.pass(20);
+        script.advance(20);
         assertThat(listed.isComplete()).isFalse();
         script.release();
 
-        assertThat(script.outcome(listed)).isEqualTo("lock");
+        assertThat(script.awaitOutcome(listed)).isEqualTo("lock");
     }
 
     @Test
     void node_that_has_left_does_not_answer_from_its_own_records() {
         MoveScript script = MoveScript.of(4);
-        String key = script.keyWhose(1, replicas -> replicas.contains("node4"));
+        String key = script.findKey(1, replicas -> replicas.contains("node4"));
         script.client().put(1, key, "old", MoveClient.TO_ALL);
-        script.wish(1, 2, 3);
+        script.requestMoveTo(1, 2, 3);
         script.awaitMembers(1, 2, 3);
-        script.until("the news", () -> !script.topology(4).isMember("node4"));
-        script.drop(MoveScript.cutAround("4"));
-        script.kill(4);
+        script.await("the news", () -> !script.topology(4).isMember("node4"));
+        script.drop(MoveScript.partitionAround("4"));
+        script.crash(4);
         script.start(4);
 
         assertThat(script.holders(key, "old", 4)).containsExactly(4);

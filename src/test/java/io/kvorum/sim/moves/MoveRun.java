@@ -9,7 +9,7 @@ import io.kvorum.sim.cluster.MoveHistory;
 import io.kvorum.sim.cluster.SimCluster;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimProcess;
-import io.kvorum.sim.faults.FaultPlayer;
+import io.kvorum.sim.faults.FaultInjector;
 import io.kvorum.sim.moves.MoveScenario.Action;
 import io.kvorum.sim.moves.MoveScenario.Step;
 import java.util.List;
@@ -24,39 +24,40 @@ import java.util.stream.Stream;
 public final class MoveRun {
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000 * MILLI;
-    private static final long LOOK_NANOS = 50 * MILLI;
+    private static final long POLL_NANOS = 50 * MILLI;
     /**
      * Without faults, a step must finish within this time. With faults, the operator gives up and takes the next step.
      */
-    private static final long PATIENCE_NANOS = 10 * SECOND;
+    private static final long STEP_TIMEOUT_NANOS = 10 * SECOND;
 
     /** The timeout of a step after which the operator moves on while faults may still be active. */
-    private static final long HASTE_NANOS = 1_500 * MILLI;
-    private static final long LONGEST_REBOOT_NANOS = 180 * SECOND;
+    private static final long SHORT_STEP_TIMEOUT_NANOS = 1_500 * MILLI;
+
+    private static final long MAX_REBOOT_NANOS = 180 * SECOND;
     /** The workload idles during pauses longer than this. */
     private static final long IDLE_MILLIS = 10_000;
 
     private final SimCluster cluster;
     private final MoveScenario scenario;
     private final MoveHistory moves;
-    private final MoveDeaths deaths;
+    private final MoveOutages outages;
     private final MoveOperator operator;
-    private final MoveBlows blows;
-    private final MoveLoad load;
+    private final MoveNemesis nemesis;
+    private final MoveWorkload workload;
 
     /** Configures the founders, but does not start them. */
     public MoveRun(SimCluster cluster, MoveScenario scenario, Random random) {
         this.cluster = cluster;
         this.scenario = scenario;
         this.moves = cluster.moves();
-        this.deaths = new MoveDeaths(cluster, random);
-        this.operator = new MoveOperator(cluster, scenario, deaths, random);
-        this.blows = new MoveBlows(cluster, scenario, operator, random);
-        this.load = new MoveLoad(cluster, scenario, random);
+        this.outages = new MoveOutages(cluster, random);
+        this.operator = new MoveOperator(cluster, scenario, outages, random);
+        this.nemesis = new MoveNemesis(cluster, scenario, operator, random);
+        this.workload = new MoveWorkload(cluster, scenario, random);
     }
 
-    public MoveLoad load() {
-        return load;
+    public MoveWorkload workload() {
+        return workload;
     }
 
     /**
@@ -64,71 +65,72 @@ public final class MoveRun {
      *
      * @throws Violation if an invariant does not hold
      */
-    public void play() {
+    public void run() {
         cluster.log(scenario::toString);
-        require(this::haveAllRecovered, PATIENCE_NANOS, "The founders do not vote");
-        blows.recovered();
+        awaitOrFail(this::haveAllRecovered, STEP_TIMEOUT_NANOS, "The founders do not vote");
+        nemesis.onRecovered();
         // A founder that was called before it was up counts as down until the next ping.
-        cluster.time().run(SECOND);
-        if (scenario.isCalm()) {
+        cluster.time().advance(SECOND);
+        if (scenario.isFaultFree()) {
             cluster.expectNoFailure();
         }
-        blows.spreadLatencies();
-        moves.onMoment((moment, node) -> {
-            load.burst();
-            blows.reached(moment, node);
+        nemesis.randomizeLatencies();
+        moves.onPhase((phase, node) -> {
+            workload.burst();
+            nemesis.onPhase(phase, node);
         });
-        load.begin();
-        scenario.steps().forEach(this::play);
-        load.end();
-        require(load::isOver, FaultPlayer.RECOVERS_WITHIN, "Clients wait for ever");
-        if (load.watches() != null) {
-            load.watches().end();
+        workload.start();
+        scenario.steps().forEach(this::runStep);
+        workload.stop();
+        awaitOrFail(workload::isFinished, FaultInjector.RECOVERY_TIMEOUT_NANOS, "Clients wait for ever");
+        if (workload.watches() != null) {
+            workload.watches().stopFaults();
         }
-        cluster.nodes().forEach(moves::recall);
-        deaths.forget();
-        moves.avoidAll(false);
-        blows.mendAll();
-        settle();
+        cluster.nodes().forEach(moves::reinstate);
+        outages.clear();
+        moves.setAvoidsQuorumAll(false);
+        nemesis.healAll();
+        finishMoves();
     }
 
-    private void play(Step step) {
+    private void runStep(Step step) {
         if (step.pauseMillis() > IDLE_MILLIS) {
-            load.idle();
+            workload.enterIdle();
         }
-        cluster.time().run(step.pauseMillis() * MILLI);
-        load.wake();
-        blows.aim(step.blows());
+        cluster.time().advance(step.pauseMillis() * MILLI);
+        workload.leaveIdle();
+        nemesis.arm(step.disruptions());
         // A request may fail if its replica dies while it is in flight.
-        load.pause(step.action() == Action.DEATH);
-        moves.avoidAll(scenario.hasDeaths() && scenario.isCalm());
-        operator.act(step.action());
-        load.pause(false);
+        workload.setPaused(step.action() == Action.DEATH);
+        moves.setAvoidsQuorumAll(scenario.hasDeaths() && scenario.isFaultFree());
+        operator.perform(step.action());
+        workload.setPaused(false);
         if (step.action() == Action.REVIVE) {
-            load.readRareKeysFromOne();
+            workload.readColdKeysFromOneReplica();
         }
-        if (scenario.isCalm()) {
-            BooleanSupplier isOver = () -> operator.isDone() && haveAllRecovered();
+        if (scenario.isFaultFree()) {
+            BooleanSupplier isFinished = () -> operator.isDone() && haveAllRecovered();
             // A node that joined just after a cancel may be waiting for others that the cancel dismissed.
-            if (await(() -> isOver.getAsBoolean() || (!operator.hasGoal() && lacksMembers()), PATIENCE_NANOS)
-                    && !isOver.getAsBoolean()) {
+            if (await(() -> isFinished.getAsBoolean() || (!operator.hasGoal() && lacksMembers()), STEP_TIMEOUT_NANOS)
+                    && !isFinished.getAsBoolean()) {
                 operator.cancel();
             }
-            if (!isOver.getAsBoolean()) {
-                require(isOver, PATIENCE_NANOS, step.action() + " does not end without faults");
+            if (!isFinished.getAsBoolean()) {
+                awaitOrFail(isFinished, STEP_TIMEOUT_NANOS, step.action() + " does not end without faults");
             }
         } else if (await(
-                () -> operator.isDone() && haveAllRecovered(), step.isHasty() ? HASTE_NANOS : PATIENCE_NANOS)) {
-            blows.recovered();
+                () -> operator.isDone() && haveAllRecovered(),
+                step.hasShortTimeout() ? SHORT_STEP_TIMEOUT_NANOS : STEP_TIMEOUT_NANOS)) {
+            nemesis.onRecovered();
         } else {
             operator.giveUp();
         }
-        blows.aim(List.of());
-        if (blows.isRebooting()) {
-            load.idle();
-            require(() -> !blows.isRebooting(), LONGEST_REBOOT_NANOS, "A reboot does not end");
+        nemesis.arm(List.of());
+        if (nemesis.isRebooting()) {
+            workload.enterIdle();
+            awaitOrFail(() -> !nemesis.isRebooting(), MAX_REBOOT_NANOS, "A reboot does not end");
         }
-        if (scenario.isCalm() || scenario.settings().keepSeconds() > 0) {
+        if (scenario.isFaultFree() || scenario.settings().keepSeconds() > 0) {
             operator.dropJoinFlags();
         }
         operator.stopDeparted();
@@ -138,20 +140,20 @@ public final class MoveRun {
      * Waits for all moves to finish. The operator may cancel only a move that has too few members; any other must
      * finish unaided.
      */
-    private void settle() {
+    private void finishMoves() {
         operator.giveUp();
-        BooleanSupplier isOver = () -> operator.isDone() && haveAllCome();
-        require(
-                () -> isOver.getAsBoolean() || lacksMembers(),
-                FaultPlayer.RECOVERS_WITHIN,
+        BooleanSupplier isFinished = () -> operator.isDone() && haveAllConverged();
+        awaitOrFail(
+                () -> isFinished.getAsBoolean() || lacksMembers(),
+                FaultInjector.RECOVERY_TIMEOUT_NANOS,
                 "A move does not end after healing");
-        if (!isOver.getAsBoolean()) {
+        if (!isFinished.getAsBoolean()) {
             cluster.coverage().count("move cancelled for lack of members");
             operator.cancel();
-            require(isOver, FaultPlayer.RECOVERS_WITHIN, "A move cannot be cancelled after healing");
+            awaitOrFail(isFinished, FaultInjector.RECOVERY_TIMEOUT_NANOS, "A move cannot be cancelled after healing");
         }
-        operator.fitCopies();
-        require(isOver, FaultPlayer.RECOVERS_WITHIN, "N cannot be lowered after healing");
+        operator.lowerNToMemberCount();
+        awaitOrFail(isFinished, FaultInjector.RECOVERY_TIMEOUT_NANOS, "N cannot be lowered after healing");
     }
 
     /**
@@ -160,18 +162,18 @@ public final class MoveRun {
      */
     private boolean lacksMembers() {
         LayoutChange wanted = moves.newest().layout().wanted();
-        return haveAllComeExcept(wanted == null ? List.of() : wanted.leaving())
+        return haveAllConvergedExcept(wanted == null ? List.of() : wanted.leaving())
                 && statuses()
                         .anyMatch(
                                 status -> status != null && status.detail().contains(", but the cluster would have "));
     }
 
     /** Whether every started node has found the cluster and has the latest topology. */
-    private boolean haveAllCome() {
-        return haveAllComeExcept(List.of());
+    private boolean haveAllConverged() {
+        return haveAllConvergedExcept(List.of());
     }
 
-    private boolean haveAllComeExcept(List<String> ids) {
+    private boolean haveAllConvergedExcept(List<String> ids) {
         return cluster.nodes().stream()
                 .filter(node -> node.wasStarted() && !ids.contains(node.id()))
                 .allMatch(node -> moves.serves(node)
@@ -186,9 +188,9 @@ public final class MoveRun {
         return cluster.nodes().stream()
                         .allMatch(node -> !node.isRunning() || node.process().coordinator() != null)
                 && newest.memberIds().stream()
-                        .filter(id -> !deaths.isDead(id))
+                        .filter(id -> !outages.isDead(id))
                         .map(cluster::node)
-                        .allMatch(node -> node.votes()
+                        .allMatch(node -> node.canVote()
                                 && node.process().topology().digest().equals(newest.digest()));
     }
 
@@ -198,24 +200,24 @@ public final class MoveRun {
                 .map(node -> node.process().moveStatus());
     }
 
-    private boolean await(BooleanSupplier condition, long longestNanos) {
-        long end = cluster.time().nowNanos() + longestNanos;
+    private boolean await(BooleanSupplier condition, long timeoutNanos) {
+        long deadline = cluster.time().nowNanos() + timeoutNanos;
         do {
-            cluster.time().run(LOOK_NANOS);
+            cluster.time().advance(POLL_NANOS);
             cluster.history().verify();
-        } while (!condition.getAsBoolean() && cluster.time().nowNanos() < end);
+        } while (!condition.getAsBoolean() && cluster.time().nowNanos() < deadline);
         return condition.getAsBoolean();
     }
 
-    private void require(BooleanSupplier condition, long longestNanos, String otherwise) {
-        if (!await(condition, longestNanos)) {
+    private void awaitOrFail(BooleanSupplier condition, long timeoutNanos, String failureMessage) {
+        if (!await(condition, timeoutNanos)) {
             List<String> nodes = cluster.nodes().stream()
                     .filter(SimNode::wasStarted)
                     .map(this::describe)
                     .toList();
             throw new Violation(
                     Promise.MOVES_END_ONCE,
-                    otherwise + ": " + moves.newest().memberIds() + " "
+                    failureMessage + ": " + moves.newest().memberIds() + " "
                             + moves.newest().layout() + "\n" + String.join("\n", nodes));
         }
     }

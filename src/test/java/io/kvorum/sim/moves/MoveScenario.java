@@ -4,7 +4,7 @@ import io.kvorum.config.ConfigLoader;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.RepairMode;
-import io.kvorum.sim.cluster.MoveHistory.Moment;
+import io.kvorum.sim.cluster.MoveHistory.Phase;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.cluster.Upgrade;
 import io.kvorum.sim.faults.Fault.Kind;
@@ -20,17 +20,17 @@ import java.util.stream.Stream;
  * The plan for one simulation of moves, generated from a seed: the cluster, the operator's actions and their
  * disruptions.
  *
- * @param isCalm whether the run has no faults
+ * @param isFaultFree whether the run has no faults
  * @param losesNodes whether each step tries to wipe a disk or remove a member. Only quorums that tolerate this are used
- * @param namesZones whether the nodes are configured with three zones
+ * @param hasZones whether the nodes are configured with three zones
  * @param watches whether the watch workload runs alongside the plain clients. Otherwise the register workload does, if
  *     the conflict policy allows it
  */
 public record MoveScenario(
         SimSettings settings,
-        boolean isCalm,
+        boolean isFaultFree,
         boolean losesNodes,
-        boolean namesZones,
+        boolean hasZones,
         boolean watches,
         List<Step> steps) {
     static final int ZONES = 3;
@@ -56,7 +56,7 @@ public record MoveScenario(
             EnumSet.of(Kind.OLD_DISK, Kind.BIT_FLIP, Kind.CLOCK_HOURS_OFF, Kind.EMPTY_DISK, Kind.JOIN, Kind.LEAVE)));
 
     /** Faults that stop or stall a node's work. They are chosen more often than the others. */
-    private static final List<Kind> SHARP_FAULTS = List.of(
+    private static final List<Kind> SEVERE_FAULTS = List.of(
             Kind.KILL,
             Kind.POWER_LOSS,
             Kind.CUT_OFF,
@@ -65,7 +65,8 @@ public record MoveScenario(
             Kind.POWER_LOSS_IN_DISK_WORK,
             Kind.SLOW_DISK);
 
-    private static final List<Blow> SHORT_BLOWS = List.copyOf(EnumSet.complementOf(EnumSet.of(Blow.REBOOT)));
+    private static final List<Disruption> SHORT_DISRUPTIONS =
+            List.copyOf(EnumSet.complementOf(EnumSet.of(Disruption.REBOOT)));
 
     /** What the operator does. */
     public enum Action {
@@ -93,7 +94,7 @@ public record MoveScenario(
     }
 
     /** The ways in which the nemesis disrupts a move. */
-    public enum Blow {
+    public enum Disruption {
         FAULT,
         CANCEL,
         LOST_DISK,
@@ -110,20 +111,20 @@ public record MoveScenario(
     /**
      * A disruption with its trigger.
      *
-     * @param fault the fault to inject, for {@link Blow#FAULT} and {@link Blow#REBOOT}
-     * @param moment the phase of a move that triggers the disruption
+     * @param fault the fault to inject, for {@link Disruption#FAULT} and {@link Disruption#REBOOT}
+     * @param phase the phase of a move that triggers the disruption
      * @param skipped how many occurrences of that phase to skip first
      * @param delayNanos the delay after the trigger
      */
-    public record Aimed(Blow blow, Kind fault, Moment moment, int skipped, long delayNanos) {}
+    public record PlannedDisruption(Disruption disruption, Kind fault, Phase phase, int skipped, long delayNanos) {}
 
     /**
      * One action of the operator, and the disruptions armed during it.
      *
      * @param pauseMillis the pause before the action; some are long enough for a purge
-     * @param isHasty whether the operator takes the next step while faults may still be active
+     * @param hasShortTimeout whether the operator takes the next step while faults may still be active
      */
-    public record Step(long pauseMillis, Action action, boolean isHasty, List<Aimed> blows) {}
+    public record Step(long pauseMillis, Action action, boolean hasShortTimeout, List<PlannedDisruption> disruptions) {}
 
     /**
      * Generates the scenario for a seed. One seed in three has no faults, one in three loses nodes, and one in four
@@ -131,53 +132,54 @@ public record MoveScenario(
      * seeds with faults, one in five has reboots.
      */
     public static MoveScenario draw(long seed) {
-        Random random = new Random(seed * Upgrade.SPREAD);
+        Random random = new Random(seed * Upgrade.SEED_MULTIPLIER);
         if (seed % 7 == 2) {
             return withDeaths(random, seed % 3 != 1, seed % 2 == 0);
         }
-        boolean isCalm = seed % 3 == 0;
+        boolean isFaultFree = seed % 3 == 0;
         boolean losesNodes = seed % 3 == 2;
         boolean purges = seed % 4 == 0;
-        SimSettings settings = settings(random, isCalm, losesNodes, purges);
-        boolean namesZones = random.nextInt(3) == 0;
+        SimSettings settings = settings(random, isFaultFree, losesNodes, purges);
+        boolean hasZones = random.nextInt(3) == 0;
         List<Step> steps = new ArrayList<>();
         Action action = null;
         boolean hasWaited = false;
         for (int i = 2 + random.nextInt(2); i > 0; i--) {
-            boolean returns = action == Action.SHRINK && (purges || random.nextBoolean());
+            boolean readmits = action == Action.SHRINK && (purges || random.nextBoolean());
             if (steps.isEmpty() && settings.nodes() == 1) {
                 action = Action.GROW;
             } else {
-                action = returns ? Action.READMIT : anyAction(random, namesZones);
+                action = readmits ? Action.READMIT : randomAction(random, hasZones);
             }
-            boolean awaitsPurge = purges && !hasWaited && (returns || random.nextInt(4) == 0);
+            boolean awaitsPurge = purges && !hasWaited && (readmits || random.nextInt(4) == 0);
             hasWaited |= awaitsPurge;
             long pauseMillis = pauseMillis(random, awaitsPurge);
-            steps.add(new Step(pauseMillis, action, random.nextInt(3) == 0, blows(random, isCalm, losesNodes)));
+            steps.add(new Step(
+                    pauseMillis, action, random.nextInt(3) == 0, randomDisruptions(random, isFaultFree, losesNodes)));
         }
         boolean watches = random.nextInt(4) == 0;
-        boolean reboots = !isCalm && seed % 5 == 2;
+        boolean reboots = !isFaultFree && seed % 5 == 2;
         return new MoveScenario(
-                settings, isCalm, losesNodes, namesZones, watches, reboots ? withReboots(random, steps) : steps);
+                settings, isFaultFree, losesNodes, hasZones, watches, reboots ? withReboots(random, steps) : steps);
     }
 
     /** Adds reboots to one step. In half of the runs, a single reboot replaces all other disruptions. */
     private static List<Step> withReboots(Random random, List<Step> steps) {
-        boolean isOnlyBlow = random.nextBoolean();
-        int struck = random.nextInt(steps.size());
+        boolean isOnlyDisruption = random.nextBoolean();
+        int rebootStep = random.nextInt(steps.size());
         List<Step> changed = new ArrayList<>();
         for (Step step : steps) {
-            List<Aimed> blows = new ArrayList<>(isOnlyBlow ? List.of() : step.blows());
-            for (int i = changed.size() != struck ? 0 : isOnlyBlow ? 1 : 1 + random.nextInt(2); i > 0; i--) {
+            List<PlannedDisruption> disruptions = new ArrayList<>(isOnlyDisruption ? List.of() : step.disruptions());
+            for (int i = changed.size() != rebootStep ? 0 : isOnlyDisruption ? 1 : 1 + random.nextInt(2); i > 0; i--) {
                 long delayNanos = random.nextLong(oneOf(random, List.of(1L, 2_000_000L, 5_000_000L)));
-                blows.add(new Aimed(
-                        Blow.REBOOT,
+                disruptions.add(new PlannedDisruption(
+                        Disruption.REBOOT,
                         oneOf(random, List.of(Kind.POWER_LOSS, Kind.RESTART)),
-                        Moment.BEGINNING,
+                        Phase.BEGINNING,
                         0,
                         delayNanos));
             }
-            changed.add(new Step(step.pauseMillis(), step.action(), step.isHasty(), blows));
+            changed.add(new Step(step.pauseMillis(), step.action(), step.hasShortTimeout(), disruptions));
         }
         return changed;
     }
@@ -185,31 +187,33 @@ public record MoveScenario(
     /** Whether a single reboot is the run's only disruption. */
     boolean hasOnlyOneReboot() {
         return steps.stream()
-                .flatMap(step -> step.blows().stream())
-                .map(Aimed::blow)
+                .flatMap(step -> step.disruptions().stream())
+                .map(PlannedDisruption::disruption)
                 .toList()
-                .equals(List.of(Blow.REBOOT));
+                .equals(List.of(Disruption.REBOOT));
     }
 
     /**
      * Generates a scenario in which members stay dead across two layout changes. A quarter of these clusters are large.
      * Those always use zones, and few tokens keep their rings cheap.
      */
-    private static MoveScenario withDeaths(Random random, boolean isCalm, boolean purges) {
+    private static MoveScenario withDeaths(Random random, boolean isFaultFree, boolean purges) {
         boolean isLarge = random.nextInt(4) == 0;
         int nodes = oneOf(random, isLarge ? List.of(9, 12) : List.of(3, 4, 5, 6, 6));
         QuorumSpec spec = QuorumSpec.majoritiesOf(nodes >= 5 && random.nextInt(3) == 0 ? 5 : 3);
-        SimSettings settings = settings(random, nodes, 2 * ZONES, spec, isCalm, purges);
+        SimSettings settings = settings(random, nodes, 2 * ZONES, spec, isFaultFree, purges);
         List<Step> steps = new ArrayList<>(List.of(new Step(0, Action.DEATH, false, List.of())));
         // The purge happens between the two changes, or between the second one and the dead members' restart.
         boolean purgesEarly = purges && random.nextBoolean();
         for (int i = 0; i < 2; i++) {
             Action action = oneOf(random, List.of(Action.GROW, Action.LEAVE, Action.REPLACE));
-            List<Aimed> faults = isCalm ? List.of() : List.of(aimed(random, Blow.FAULT), aimed(random, Blow.FAULT));
+            List<PlannedDisruption> faults = isFaultFree
+                    ? List.of()
+                    : List.of(withRandomTrigger(random, Disruption.FAULT), withRandomTrigger(random, Disruption.FAULT));
             steps.add(new Step(pauseMillis(random, purgesEarly && i == 1), action, false, faults));
         }
         steps.add(new Step(pauseMillis(random, purges && !purgesEarly), Action.REVIVE, false, List.of()));
-        return new MoveScenario(settings, isCalm, false, isLarge || random.nextBoolean(), false, steps);
+        return new MoveScenario(settings, isFaultFree, false, isLarge || random.nextBoolean(), false, steps);
     }
 
     private static long pauseMillis(Random random, boolean awaitsPurge) {
@@ -220,49 +224,50 @@ public record MoveScenario(
         return steps.get(0).action() == Action.DEATH;
     }
 
-    private static Action anyAction(Random random, boolean namesZones) {
-        return namesZones && random.nextInt(3) == 0
+    private static Action randomAction(Random random, boolean hasZones) {
+        return hasZones && random.nextInt(3) == 0
                 ? Action.ZONES
                 : oneOf(random, List.of(Action.GROW, Action.SHRINK, Action.SHRINK, Action.QUORUM, Action.QUORUM));
     }
 
-    private static List<Aimed> blows(Random random, boolean isCalm, boolean losesNodes) {
-        List<Aimed> blows = new ArrayList<>();
-        if (random.nextInt(isCalm ? 3 : 8) == 0) {
-            blows.add(aimed(random, Blow.CANCEL));
+    private static List<PlannedDisruption> randomDisruptions(Random random, boolean isFaultFree, boolean losesNodes) {
+        List<PlannedDisruption> disruptions = new ArrayList<>();
+        if (random.nextInt(isFaultFree ? 3 : 8) == 0) {
+            disruptions.add(withRandomTrigger(random, Disruption.CANCEL));
         }
-        for (int i = isCalm ? 0 : random.nextInt(4) + (losesNodes ? 0 : 1); i > 0; i--) {
-            blows.add(aimed(random, random.nextInt(5) < 3 ? Blow.FAULT : oneOf(random, SHORT_BLOWS)));
+        for (int i = isFaultFree ? 0 : random.nextInt(4) + (losesNodes ? 0 : 1); i > 0; i--) {
+            disruptions.add(withRandomTrigger(
+                    random, random.nextInt(5) < 3 ? Disruption.FAULT : oneOf(random, SHORT_DISRUPTIONS)));
         }
         if (losesNodes) {
-            blows.add(aimed(random, random.nextBoolean() ? Blow.LOST_DISK : Blow.LEAVE));
+            disruptions.add(withRandomTrigger(random, random.nextBoolean() ? Disruption.LOST_DISK : Disruption.LEAVE));
         }
-        return blows;
+        return disruptions;
     }
 
-    private static Aimed aimed(Random random, Blow blow) {
-        Moment moment = oneOf(random, List.of(Moment.values()));
-        boolean isElection = moment == Moment.BEFORE_BEGINNING || moment == Moment.BEFORE_END;
-        return new Aimed(
-                blow,
-                oneOf(random, random.nextBoolean() ? SHARP_FAULTS : FAULTS),
-                moment,
+    private static PlannedDisruption withRandomTrigger(Random random, Disruption disruption) {
+        Phase phase = oneOf(random, List.of(Phase.values()));
+        boolean isElection = phase == Phase.BEFORE_BEGINNING || phase == Phase.BEFORE_END;
+        return new PlannedDisruption(
+                disruption,
+                oneOf(random, random.nextBoolean() ? SEVERE_FAULTS : FAULTS),
+                phase,
                 isElection ? random.nextInt(6) : 0,
                 random.nextLong(oneOf(random, List.of(1L, 1L, 1_000_000L, 5_000_000L, 300_000_000L))));
     }
 
-    private static SimSettings settings(Random random, boolean isCalm, boolean losesNodes, boolean purges) {
+    private static SimSettings settings(Random random, boolean isFaultFree, boolean losesNodes, boolean purges) {
         int nodes = oneOf(random, losesNodes ? List.of(3, 4, 5, 5) : List.of(1, 1, 3, 3, 4, 5));
         QuorumSpec spec = oneOf(
                 random,
                 quorums(losesNodes).stream()
                         .filter(one -> one.n() <= nodes && (one.n() > 1 || nodes == 1))
                         .toList());
-        return settings(random, nodes, MACHINES - nodes, spec, isCalm, purges);
+        return settings(random, nodes, MACHINES - nodes, spec, isFaultFree, purges);
     }
 
     private static SimSettings settings(
-            Random random, int nodes, int spare, QuorumSpec spec, boolean isCalm, boolean purges) {
+            Random random, int nodes, int spare, QuorumSpec spec, boolean isFaultFree, boolean purges) {
         return new SimSettings(
                 nodes,
                 spare,
@@ -272,7 +277,7 @@ public record MoveScenario(
                 oneOf(random, List.of(1, 4, 8)),
                 oneOf(random, List.of(6_000L, 40_000L)),
                 // With tiny batches a burst fills the queue of a slow link, and requests are refused.
-                oneOf(random, List.of(isCalm ? 64 : 4, 64)),
+                oneOf(random, List.of(isFaultFree ? 64 : 4, 64)),
                 oneOf(random, List.of(0, 8, 1_000)),
                 64,
                 oneOf(random, List.of(5_000L, 30_000L)),
@@ -292,12 +297,12 @@ public record MoveScenario(
 
     private static List<QuorumSpec> quorums(boolean losesNodes) {
         return QUORUMS.stream()
-                .filter(spec -> !losesNodes || spareNodes(spec) > 0)
+                .filter(spec -> !losesNodes || tolerableLosses(spec) > 0)
                 .toList();
     }
 
     /** Returns how many replicas can be lost while every acknowledged write keeps a copy, and every key a majority. */
-    static int spareNodes(QuorumSpec spec) {
+    static int tolerableLosses(QuorumSpec spec) {
         return Math.min(spec.w() - 1, spec.n() - spec.majority());
     }
 
@@ -308,9 +313,9 @@ public record MoveScenario(
     /** Whether a clock may be off by seconds. */
     boolean skewsClocks() {
         return steps.stream()
-                .flatMap(step -> step.blows().stream())
-                .anyMatch(aimed -> aimed.blow() == Blow.FAULT
-                        && (aimed.fault() == Kind.CLOCK_SKEW || aimed.fault() == Kind.CLOCK_JUMPS));
+                .flatMap(step -> step.disruptions().stream())
+                .anyMatch(planned -> planned.disruption() == Disruption.FAULT
+                        && (planned.fault() == Kind.CLOCK_SKEW || planned.fault() == Kind.CLOCK_JUMPS));
     }
 
     /**
@@ -323,7 +328,7 @@ public record MoveScenario(
         if (settings.nodes() == 1) {
             List.of("n", "w", "r").forEach(config.getJsonObject("quorum")::remove);
         }
-        if (namesZones) {
+        if (hasZones) {
             config.getJsonObject("node").put("zone", "zone" + number % ZONES);
         }
         return ConfigLoader.fromJson(config);

@@ -15,13 +15,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("medium")
 class MoveSchedulesTest {
     @Test
-    void one_node_becomes_three_once_all_three_are_there() {
+    void single_node_grows_to_three_members_only_when_all_three_have_started() {
         MoveScript script = MoveScript.of(1);
         MoveTraffic traffic = new MoveTraffic(script);
         script.start(2);
-        script.pass(1_000);
+        script.advance(1_000);
         assertThat(script.topology(1).memberIds()).isEqualTo(ids(1));
-        assertThat(script.status(1).detail()).contains("n=3 needs 3 members", "one more node");
+        assertThat(script.moveStatus(1).detail()).contains("n=3 needs 3 members", "one more node");
 
         script.start(3);
         traffic.assertNothingFailedAmong(1, 2, 3);
@@ -29,9 +29,9 @@ class MoveSchedulesTest {
     }
 
     @Test
-    void lone_node_that_was_given_its_n_keeps_it() {
+    void single_node_keeps_an_explicitly_configured_n() {
         MoveScript script =
-                new MoveScript(1).configure("{\"quorum\":{\"n\":1}}", 1).found();
+                new MoveScript(1).configure("{\"quorum\":{\"n\":1}}", 1).bootstrap();
         MoveTraffic traffic = new MoveTraffic(script);
         script.start(2);
 
@@ -41,21 +41,21 @@ class MoveSchedulesTest {
 
     @ParameterizedTest
     @CsvSource({"3, 5", "5, 3"})
-    void five_members_change_their_number_of_copies(int from, int to) {
+    void five_members_change_their_replication_factor(int from, int to) {
         MoveScript script =
-                new MoveScript(5).configure("{\"quorum\":{\"n\":" + from + "}}").found();
+                new MoveScript(5).configure("{\"quorum\":{\"n\":" + from + "}}").bootstrap();
         MoveTraffic traffic = new MoveTraffic(script);
-        assertThat(script.set(2, quorum(to, null, null))).isEqualTo("ok");
+        assertThat(script.setLayout(2, quorum(to, null, null))).isEqualTo("ok");
 
         traffic.assertNothingFailedAmong(1, 2, 3, 4, 5);
         assertThat(script.layout(5).spec()).isEqualTo(QuorumSpec.majoritiesOf(to));
     }
 
     @Test
-    void higher_w_brings_earlier_writes_to_so_many_replicas() {
+    void raising_w_copies_earlier_writes_to_w_replicas() {
         MoveScript script = MoveScript.of(3);
         MoveTraffic traffic = new MoveTraffic(script);
-        assertThat(script.set(3, quorum(null, 3, null))).isEqualTo("ok");
+        assertThat(script.setLayout(3, quorum(null, 3, null))).isEqualTo("ok");
 
         traffic.assertNothingFailedAmong(1, 2, 3);
         assertThat(script.layout(1).spec()).isEqualTo(new QuorumSpec(3, 3, 2));
@@ -67,7 +67,7 @@ class MoveSchedulesTest {
         MoveTraffic traffic = new MoveTraffic(script);
         script.hold(".* transfer");
         script.start(4, 5, 6);
-        script.pass(100);
+        script.advance(100);
         assertThat(script.topology(1).memberIds()).isEqualTo(ids(1, 2, 3));
         script.release();
 
@@ -79,26 +79,26 @@ class MoveSchedulesTest {
     void five_members_become_three() {
         MoveScript script = MoveScript.of(5);
         MoveTraffic traffic = new MoveTraffic(script);
-        script.wish(2, 3, 5);
+        script.requestMoveTo(2, 3, 5);
 
         traffic.assertNothingFailedAmong(2, 3, 5);
     }
 
     @Tag("long")
     @Test
-    void one_move_exchanges_all_members() {
+    void one_move_replaces_all_members() {
         MoveScript script = MoveScript.of(3);
         MoveTraffic traffic = new MoveTraffic(script);
-        script.wish(4, 5, 6);
+        script.requestMoveTo(4, 5, 6);
 
         traffic.assertNothingFailedAmong(4, 5, 6);
     }
 
     @Test
-    void member_of_level_four_keeps_moves_away_until_it_speaks_the_next() {
+    void member_at_level_4_blocks_moves_until_it_is_upgraded() {
         MoveScript script =
-                new MoveScript(3).configure("{\"cluster\":{\"maxLevel\":4}}", 3).found();
-        assertThat(script.set(1, quorum(null, 3, null)))
+                new MoveScript(3).configure("{\"cluster\":{\"maxLevel\":4}}", 3).bootstrap();
+        assertThat(script.setLayout(1, quorum(null, 3, null)))
                 .startsWith("level_not_reached")
                 .contains("node3");
         assertThat(script.cancel(1)).startsWith("level_not_reached");
@@ -107,10 +107,10 @@ class MoveSchedulesTest {
         script.awaitMembers(1, 2, 3, 4);
         assertThat(script.topology(1).layout()).isEqualTo(ElectedLayout.NONE);
 
-        script.kill(3);
+        script.crash(3);
         script.configure("{\"cluster\":{\"maxLevel\":5}}", 3).start(3);
-        script.until("the level", () -> script.node(1).process().level() == 5);
-        assertThat(script.set(1, quorum(null, 3, null))).isEqualTo("ok");
+        script.await("the level", () -> script.node(1).process().level() == 5);
+        assertThat(script.setLayout(1, quorum(null, 3, null))).isEqualTo("ok");
         script.awaitMembers(1, 2, 3, 4);
         assertThat(script.layout(3).spec().w()).isEqualTo(3);
     }

@@ -56,9 +56,9 @@ public final class MoveScript {
             + "},\"quorum\":{\"maxTimeoutMs\":" + SimSettings.TIMEOUT_MILLIS + "}}";
 
     private static final long MILLI = 1_000_000;
-    private static final long PATIENCE_MILLIS = 90_000;
+    private static final long AWAIT_TIMEOUT_MILLIS = 90_000;
     /** Longer than a node's own timeout for an operator's command. */
-    private static final long COMMAND_MILLIS = 11_000;
+    private static final long COMMAND_TIMEOUT_MILLIS = 11_000;
 
     private static final long SLOW_TICK_MILLIS = 5_000;
 
@@ -68,16 +68,17 @@ public final class MoveScript {
     private final MoveClient client = new MoveClient(this);
     /** The configuration for each node's next start. */
     private final List<JsonObject> configs = new ArrayList<>();
-    private final List<Runnable> waiting = new ArrayList<>();
-    /** The kinds of all calls since the last {@link #wish}, in order. */
-    private final List<String> kinds = new ArrayList<>();
 
-    private Pattern dropped = Pattern.compile("");
-    private Pattern held = Pattern.compile("");
-    /** The layout version right after the last {@link #wish}. */
-    private long wishedAtVersion;
+    private final List<Runnable> heldCalls = new ArrayList<>();
+    /** The kinds of all calls since the last {@link #requestMoveTo}, in order. */
+    private final List<String> callKinds = new ArrayList<>();
+
+    private Pattern dropPattern = Pattern.compile("");
+    private Pattern holdPattern = Pattern.compile("");
+    /** The layout version right after the last {@link #requestMoveTo}. */
+    private long requestedAtVersion;
     /** Counts the injected writes, to give each its own actor. */
-    private int planted;
+    private int injectedWrites;
 
     /** The stages of a move, in order. */
     enum Stage {
@@ -122,43 +123,43 @@ public final class MoveScript {
             }
             configs.add(config);
         }
-        cluster.network().holdBy(this::holds);
+        cluster.network().setInterceptor(this::intercept);
     }
 
     /** Starts a cluster with the default quorums, and waits until it is stable. */
     public static MoveScript of(int founders) {
-        return new MoveScript(founders).found();
+        return new MoveScript(founders).bootstrap();
     }
 
     /** Like {@link #of}, with tombstones that are purged after a minute. */
     public static MoveScript purging(int founders) {
-        return new MoveScript(founders).configure(PURGING).found();
+        return new MoveScript(founders).configure(PURGING).bootstrap();
     }
 
     /** Like {@link #of}, for a cluster that stays at this level. */
     public static MoveScript atLevel(int level, int founders) {
         return new MoveScript(founders)
                 .configure("{\"cluster\":{\"maxLevel\":" + level + "}}")
-                .found();
+                .bootstrap();
     }
 
     /** Creates an unstarted cluster whose nodes ping so rarely that an hour is cheap to simulate. */
     static MoveScript withSlowTicks(int founders) {
         MoveScript script = new MoveScript(founders);
-        script.cluster.tickEvery(SLOW_TICK_MILLIS);
+        script.cluster.setTickMillis(SLOW_TICK_MILLIS);
         return script;
     }
 
     /** Starts six founders: 1 and 4 in zone z1, 2 and 5 in z2, 3 and 6 in z3. */
     static MoveScript ofThreeZones() {
-        return new MoveScript(6).nameZones().found();
+        return new MoveScript(6).assignZones().bootstrap();
     }
 
-    private boolean holds(String from, Wire.Call call, Runnable send) {
+    private boolean intercept(String from, Wire.Call call, Runnable send) {
         String kind = kind(call);
         String text = (from + ">" + cluster.nodeAt(call.address()).id()).replace("node", "") + " " + kind;
-        kinds.add(kind);
-        return dropped.matcher(text).matches() || (held.matcher(text).matches() && waiting.add(send));
+        callKinds.add(kind);
+        return dropPattern.matcher(text).matches() || (holdPattern.matcher(text).matches() && heldCalls.add(send));
     }
 
     /**
@@ -198,7 +199,7 @@ public final class MoveScript {
     }
 
     public Layout layout(int at) {
-        return must(at, new CoordinatorMessages.GetCluster()).layout();
+        return requestOrFail(at, new CoordinatorMessages.GetCluster()).layout();
     }
 
     /** Reads the voter state from the node's disk. */
@@ -211,7 +212,7 @@ public final class MoveScript {
     }
 
     /** Returns the status of the pending or running move, or null if the node knows of none. */
-    MoveStatus status(int at) {
+    MoveStatus moveStatus(int at) {
         return node(at).process().coordinator().moves().status();
     }
 
@@ -223,14 +224,14 @@ public final class MoveScript {
     }
 
     /** Assigns the zones z1, z2 and z3 round-robin. */
-    MoveScript nameZones() {
+    MoveScript assignZones() {
         IntStream.rangeClosed(1, NODES)
                 .forEach(number -> configure("{\"node\":{\"zone\":\"z" + ((number - 1) % 3 + 1) + "\"}}", number));
         return this;
     }
 
     /** Starts the founders, and waits until the cluster is stable. */
-    MoveScript found() {
+    MoveScript bootstrap() {
         int[] founders = IntStream.rangeClosed(1, cluster.settings().nodes()).toArray();
         start(founders);
         awaitMembers(founders);
@@ -240,7 +241,7 @@ public final class MoveScript {
     /** Starts the nodes, and waits until they serve requests. */
     public void start(int... numbers) {
         Arrays.stream(numbers).forEach(this::launch);
-        until("the start", () -> Arrays.stream(numbers).allMatch(this::serves));
+        await("the start", () -> Arrays.stream(numbers).allMatch(this::isServing));
     }
 
     /** Starts a node without advancing time. */
@@ -249,35 +250,35 @@ public final class MoveScript {
         node(number).start();
     }
 
-    boolean serves(int number) {
+    boolean isServing(int number) {
         return node(number).isUp() && node(number).process().coordinator() != null;
     }
 
-    public void kill(int... numbers) {
+    public void crash(int... numbers) {
         Arrays.stream(numbers).forEach(number -> node(number).losePower());
     }
 
     /** Cuts the node's power, and gives it a new address for its next start. */
     void changeAddress(int number) {
         String address = "new-" + SimSettings.address(node(number).id());
-        kill(number);
+        crash(number);
         cluster.changeAddress(node(number), address);
         configure("{\"http\":{\"advertised\":\"" + address + "\"}}", number);
     }
 
     void restartOnEmptyDisk(int number) {
-        kill(number);
+        crash(number);
         node(number).wipe();
         start(number);
     }
 
     /** Drops matching calls from now on. This replaces the previous pattern, so an empty one heals the network. */
     public void drop(String pattern) {
-        dropped = Pattern.compile(pattern);
+        dropPattern = Pattern.compile(pattern);
     }
 
     /** Returns the pattern for a partition between some nodes, given as digits such as {@code "14"}, and all others. */
-    static String cutAround(String side) {
+    static String partitionAround(String side) {
         return "[%1$s]>[^%1$s] .*|[^%1$s]>[%1$s] .*".formatted(side);
     }
 
@@ -286,22 +287,22 @@ public final class MoveScript {
      * held.
      */
     public void hold(String pattern) {
-        held = Pattern.compile(pattern);
+        holdPattern = Pattern.compile(pattern);
     }
 
-    public boolean holdsCalls() {
-        return !waiting.isEmpty();
+    public boolean hasHeldCalls() {
+        return !heldCalls.isEmpty();
     }
 
     /** Delivers the held calls, and stops holding. */
     public void release() {
         hold("");
-        waiting.forEach(Runnable::run);
-        waiting.clear();
+        heldCalls.forEach(Runnable::run);
+        heldCalls.clear();
     }
 
     /** Requests a layout change, and returns "ok", or the failure's code and detail. */
-    String set(int at, LayoutRequest request) {
+    String setLayout(int at, LayoutRequest request) {
         return command(at, new CoordinatorMessages.SetLayout(request, false));
     }
 
@@ -317,12 +318,12 @@ public final class MoveScript {
         return command(at, new CoordinatorMessages.CancelMove());
     }
 
-    String command(int at, BusMessage<?> question) {
-        return outcome(ask(at, question, COMMAND_MILLIS).map("ok"));
+    String command(int at, BusMessage<?> message) {
+        return awaitOutcome(send(at, message, COMMAND_TIMEOUT_MILLIS).map("ok"));
     }
 
     /** Requests a single move to exactly these members, after starting those that are new. Clears the drop pattern. */
-    public void wish(int... members) {
+    public void requestMoveTo(int... members) {
         int[] newcomers = Arrays.stream(members)
                 .filter(number -> !node(number).wasStarted())
                 .toArray();
@@ -331,29 +332,30 @@ public final class MoveScript {
                 "[0" + Arrays.stream(newcomers).mapToObj(String::valueOf).collect(Collectors.joining()) + "]";
         drop(".>" + digits + " voters|" + digits + ">. voters");
         start(newcomers);
-        assertThat(set(1, members(members))).isEqualTo("ok");
-        wishedAtVersion = topology(1).layout().version();
-        kinds.clear();
+        assertThat(setLayout(1, members(members))).isEqualTo("ok");
+        requestedAtVersion = topology(1).layout().version();
+        callKinds.clear();
         drop("");
     }
 
-    /** Runs the simulation just until the move requested by the last {@link #wish} reaches this stage. */
-    void reach(Stage stage) {
-        until(stage.name(), () -> switch (stage) {
+    /** Runs the simulation just until the move requested by the last {@link #requestMoveTo} reaches this stage. */
+    void advanceTo(Stage stage) {
+        await(stage.name(), () -> switch (stage) {
             case WANTED -> true;
-            case BEGIN_PROPOSED -> kinds.contains("elect");
-            case BEGUN -> anyKnows(ElectedLayout::isMoving);
-            case COPYING -> kinds.contains("transfer");
+            case BEGIN_PROPOSED -> callKinds.contains("elect");
+            case BEGUN -> anyLayoutMatches(ElectedLayout::isMoving);
+            case COPYING -> callKinds.contains("transfer");
             case SWITCH_PROPOSED ->
-                kinds.contains("transfer") && kinds.lastIndexOf("elect") > kinds.indexOf("transfer");
+                callKinds.contains("transfer") && callKinds.lastIndexOf("elect") > callKinds.indexOf("transfer");
             case SWITCHED ->
-                anyKnows(layout -> layout.last() != null && layout.last().number() > wishedAtVersion);
+                anyLayoutMatches(
+                        layout -> layout.last() != null && layout.last().number() > requestedAtVersion);
         });
     }
 
-    private boolean anyKnows(Predicate<ElectedLayout> test) {
+    private boolean anyLayoutMatches(Predicate<ElectedLayout> test) {
         return IntStream.rangeClosed(1, NODES)
-                .anyMatch(at -> serves(at) && test.test(topology(at).layout()));
+                .anyMatch(at -> isServing(at) && test.test(topology(at).layout()));
     }
 
     /**
@@ -361,10 +363,10 @@ public final class MoveScript {
      * {@link #release}.
      */
     void copyButHoldSwitch() {
-        reach(Stage.BEGUN);
+        advanceTo(Stage.BEGUN);
         hold(".* prepare");
-        until("the proposal of the switch", () -> !waiting.isEmpty());
-        pass(10);
+        await("the proposal of the switch", () -> !heldCalls.isEmpty());
+        advance(10);
     }
 
     /**
@@ -373,38 +375,38 @@ public final class MoveScript {
      */
     public void awaitMembers(int... numbers) {
         List<String> ids = ids(numbers);
-        for (long waited = 0; !areAtRest(numbers); waited += 20) {
-            if (waited >= PATIENCE_MILLIS) {
+        for (long waited = 0; !areStable(numbers); waited += 20) {
+            if (waited >= AWAIT_TIMEOUT_MILLIS) {
                 throw new AssertionError(ids + " do not come to rest: "
                         + Arrays.stream(numbers).mapToObj(this::describe).toList());
             }
-            pass(20);
+            advance(20);
         }
     }
 
     /** Whether {@link #awaitMembers} would return now. */
-    public boolean areAtRest(int... numbers) {
-        return Arrays.stream(numbers).allMatch(at -> isAtRest(at, ids(numbers), numbers[0]));
+    public boolean areStable(int... numbers) {
+        return Arrays.stream(numbers).allMatch(at -> isStable(at, ids(numbers), numbers[0]));
     }
 
-    private boolean isAtRest(int at, List<String> members, int first) {
-        return serves(at)
-                && node(at).votes()
+    private boolean isStable(int at, List<String> members, int first) {
+        return isServing(at)
+                && node(at).canVote()
                 && topology(at).memberIds().equals(members)
                 && topology(at).equals(topology(first))
                 && members.stream()
                         .noneMatch(id -> topology(at).attributesOf(id).isEmpty())
-                && status(at) == null
+                && moveStatus(at) == null
                 && members.stream().allMatch(node(at).process().coordinator().peers()::reachable);
     }
 
     String describe(int at) {
-        return serves(at)
+        return isServing(at)
                 ? "\n%d has %s, %s, %s, receiving %s, %s"
                         .formatted(
                                 at,
                                 topology(at).memberIds(),
-                                status(at),
+                                moveStatus(at),
                                 node(at).process().voting(),
                                 node(at).process().isReceiving(),
                                 topology(at).layout())
@@ -412,7 +414,7 @@ public final class MoveScript {
     }
 
     /** Finds a key whose replicas, in the node's current layout, match the predicate. */
-    String keyWhose(int at, Predicate<List<String>> replicas) {
+    String findKey(int at, Predicate<List<String>> replicas) {
         Ring ring = layout(at).ring();
         return IntStream.range(0, 10_000)
                 .mapToObj(i -> "key" + i)
@@ -422,23 +424,23 @@ public final class MoveScript {
     }
 
     /** Stores a value directly on these nodes, as if an acknowledged write had missed the other replicas. */
-    public void plant(String key, String value, int... holders) {
+    public void injectWrite(String key, String value, int... holders) {
         Versioned written = Versioned.empty()
                 .write(
-                        new Dot("planted@" + ++planted, 1),
+                        new Dot("planted@" + ++injectedWrites, 1),
                         HybridTimestamp.ofMillis(node(1).clock().wallMillis()),
                         Versioned.empty().context(),
                         Value.text(value),
                         ConflictPolicy.LWW);
         for (int at : holders) {
-            must(at, new StorageMessages.Receive(List.of(Record.of(key, written))));
+            requestOrFail(at, new StorageMessages.Receive(List.of(Record.of(key, written))));
         }
     }
 
     /** Returns those of the given nodes that store this value for the key. */
     public List<Integer> holders(String key, String value, int... among) {
         return Arrays.stream(among)
-                .filter(at -> MoveClient.text(node(at).state(key)).equals(value))
+                .filter(at -> MoveClient.text(node(at).storedState(key)).equals(value))
                 .boxed()
                 .toList();
     }
@@ -447,42 +449,46 @@ public final class MoveScript {
      * Sends a message to a node. If the node crashes or does not respond, the outcome is unknown, as it is for a real
      * client.
      */
-    <A> Future<A> ask(int at, BusMessage<A> question, long timeoutMillis) {
-        Promise<A> answer = Promise.promise();
-        Runnable lost = () -> answer.tryFail(new KvorumException(FailureCode.OUTCOME_UNKNOWN, "no answer"));
-        SimTime.Cancel alarm = cluster.time().after(timeoutMillis * MILLI, lost);
-        node(at).receive(question, timeoutMillis, done -> done.onComplete(answer::tryComplete, answer::tryFail), lost);
-        return answer.future().onComplete(ended -> alarm.cancel());
+    <A> Future<A> send(int at, BusMessage<A> message, long timeoutMillis) {
+        Promise<A> response = Promise.promise();
+        Runnable onNoResponse = () -> response.tryFail(new KvorumException(FailureCode.OUTCOME_UNKNOWN, "no answer"));
+        SimTime.Timer timeout = cluster.time().schedule(timeoutMillis * MILLI, onNoResponse);
+        node(at).receive(
+                        message,
+                        timeoutMillis,
+                        done -> done.onComplete(response::tryComplete, response::tryFail),
+                        onNoResponse);
+        return response.future().onComplete(ended -> timeout.cancel());
     }
 
     /** Sends a message to a node, and waits for its response, which must be a success. */
-    public <A> A must(int at, BusMessage<A> question) {
-        Future<A> answer = ask(at, question, COMMAND_MILLIS);
-        until("an answer", answer::isComplete);
-        return assertSucceeded(answer);
+    public <A> A requestOrFail(int at, BusMessage<A> message) {
+        Future<A> response = send(at, message, COMMAND_TIMEOUT_MILLIS);
+        await("an answer", response::isComplete);
+        return assertSucceeded(response);
     }
 
     /** Waits for the response, and returns it, or the failure's code and detail. */
-    String outcome(Future<String> answer) {
-        until("an answer", answer::isComplete);
-        return answer.cause() instanceof KvorumException failure
+    String awaitOutcome(Future<String> response) {
+        await("an answer", response::isComplete);
+        return response.cause() instanceof KvorumException failure
                 ? failure.code().code() + ": " + failure.getMessage()
-                : answer.result();
+                : response.result();
     }
 
     long nowMillis() {
         return cluster.time().nowNanos() / MILLI;
     }
 
-    public void pass(long millis) {
-        cluster.time().run(millis * MILLI);
+    public void advance(long millis) {
+        cluster.time().advance(millis * MILLI);
         cluster.history().verify();
     }
 
     /** Runs the simulation, and stops right after the event that makes the condition true. */
-    public void until(String what, BooleanSupplier condition) {
-        boolean isMet = cluster.time().runUntil(condition, PATIENCE_MILLIS * MILLI);
+    public void await(String description, BooleanSupplier condition) {
+        boolean isMet = cluster.time().runUntil(condition, AWAIT_TIMEOUT_MILLIS * MILLI);
         cluster.history().verify();
-        assertThat(isMet).as(what).isTrue();
+        assertThat(isMet).as(description).isTrue();
     }
 }

@@ -18,12 +18,13 @@ import java.util.stream.IntStream;
  */
 final class MoveTraffic {
     private static final int COLD_KEYS = 8;
-    private static final String PLAIN = "plain";
-    private static final String COUNTER = "counter";
+    private static final String PLAIN_KEY = "plain";
+    private static final String COUNTER_KEY = "counter";
     private static final long TICK_NANOS = 1_000_000;
     private static final long SLOWEST_TICK_NANOS = 100 * TICK_NANOS;
     /** How long the clients run at full speed after a topology change. */
-    private static final long HURRY_MILLIS = 10;
+    private static final long FULL_SPEED_MILLIS = 10;
+
     private static final long SLOW_MILLIS = 400;
     private static final long SLOWEST_MILLIS = 3_000;
 
@@ -35,40 +36,43 @@ final class MoveTraffic {
      */
     private final List<String> coldKeys = new ArrayList<>();
 
-    private final List<Lane> lanes = List.of(new Lane(this::putAndGet), new Lane(this::add), new Lane(this::list));
+    private final List<Worker> workers =
+            List.of(new Worker(this::putAndGet), new Worker(this::add), new Worker(this::list));
     /** Requests that failed, which tests with faults may tolerate. */
     private final List<String> failures = new ArrayList<>();
     /** Responses with a wrong result, which no test tolerates. */
-    private final List<String> wrongAnswers = new ArrayList<>();
-    /** The last value sent for {@link #PLAIN}. Values count upwards. */
+    private final List<String> violations = new ArrayList<>();
+    /** The last value sent for {@link #PLAIN_KEY}. Values count upwards. */
     private long lastPut;
-    /** The last value acknowledged for {@link #PLAIN}; at most {@link #lastPut}. */
+    /** The last value acknowledged for {@link #PLAIN_KEY}; at most {@link #lastPut}. */
     private long lastAcknowledged;
     /** The counter's lower bound: the last acknowledged sum. */
     private long minCount;
     /** The counter's upper bound: the number of increments sent. */
     private long maxCount;
     /** The sum of the serving nodes' epochs, which changes when any of them learns a new topology. */
-    private long epochs;
-    /** When {@link #epochs} last changed. */
+    private long epochSum;
+    /** When {@link #epochSum} last changed. */
     private long changedMillis;
+
     private long intervalMillis = SLOW_MILLIS;
-    private int turn;
+    private int nextNodeIndex;
     private boolean stopped;
 
     /** A client with at most one request in flight. */
-    private final class Lane {
+    private final class Worker {
         private final Supplier<Future<?>> request;
         private Future<?> last = Future.succeededFuture();
-        private long beganMillis;
+        private long lastSentMillis;
 
-        Lane(Supplier<Future<?>> request) {
+        Worker(Supplier<Future<?>> request) {
             this.request = request;
         }
 
-        void advance(long now) {
-            if (last.isComplete() && (now - changedMillis < HURRY_MILLIS || now - beganMillis >= intervalMillis)) {
-                beganMillis = now;
+        void sendIfDue(long now) {
+            if (last.isComplete()
+                    && (now - changedMillis < FULL_SPEED_MILLIS || now - lastSentMillis >= intervalMillis)) {
+                lastSentMillis = now;
                 last = request.get().onFailure(failure -> failures.add(now + " ms: " + failure.getMessage()));
             }
         }
@@ -84,10 +88,11 @@ final class MoveTraffic {
             List<String> replicas = new ArrayList<>(layout.replicas(key));
             Collections.rotate(replicas, i);
             replicas.removeIf(id -> !script.cluster().node(id).isUp());
-            script.plant(key, key, numbers(replicas.subList(0, layout.spec().w())));
+            script.injectWrite(
+                    key, key, numbers(replicas.subList(0, layout.spec().w())));
             coldKeys.add(key);
         }
-        assertThat(client.put(1, PLAIN, "0")).isEqualTo(MoveClient.WRITTEN);
+        assertThat(client.put(1, PLAIN_KEY, "0")).isEqualTo(MoveClient.WRITTEN);
         tick();
     }
 
@@ -103,47 +108,47 @@ final class MoveTraffic {
         }
         long sum = 0;
         for (int at = 1; at <= script.cluster().nodes().size(); at++) {
-            sum += script.serves(at) ? script.topology(at).epoch() : 0;
+            sum += script.isServing(at) ? script.topology(at).epoch() : 0;
         }
-        if (sum != epochs) {
-            epochs = sum;
+        if (sum != epochSum) {
+            epochSum = sum;
             changedMillis = script.nowMillis();
         }
-        lanes.forEach(lane -> lane.advance(script.nowMillis()));
-        script.cluster().time().after(intervalMillis == SLOW_MILLIS ? TICK_NANOS : SLOWEST_TICK_NANOS, this::tick);
+        workers.forEach(worker -> worker.sendIfDue(script.nowMillis()));
+        script.cluster().time().schedule(intervalMillis == SLOW_MILLIS ? TICK_NANOS : SLOWEST_TICK_NANOS, this::tick);
     }
 
     /** Runs the simulation with fewer requests, which is much cheaper. */
     void slowDownFor(long millis) {
         intervalMillis = SLOWEST_MILLIS;
-        script.pass(millis);
+        script.advance(millis);
         intervalMillis = SLOW_MILLIS;
     }
 
     /** Picks the serving nodes round-robin, including joining and departed ones. */
     private int nextNode() {
         int[] up = IntStream.rangeClosed(1, script.cluster().nodes().size())
-                .filter(script::serves)
+                .filter(script::isServing)
                 .toArray();
-        return up[turn++ % up.length];
+        return up[nextNodeIndex++ % up.length];
     }
 
     private Future<?> putAndGet() {
         long value = ++lastPut;
-        return client.write(nextNode(), PLAIN, Long.toString(value), RequestOptions.NONE)
+        return client.write(nextNode(), PLAIN_KEY, Long.toString(value), RequestOptions.NONE)
                 .compose(written -> {
                     lastAcknowledged = value;
-                    return client.read(nextNode(), PLAIN, RequestOptions.NONE)
+                    return client.read(nextNode(), PLAIN_KEY, RequestOptions.NONE)
                             .onSuccess(read ->
-                                    require(read.equals(Long.toString(value)), "read " + read + " after " + value));
+                                    check(read.equals(Long.toString(value)), "read " + read + " after " + value));
                 });
     }
 
     private Future<?> add() {
         maxCount++;
-        return client.add(nextNode(), COUNTER).onSuccess(sum -> {
+        return client.add(nextNode(), COUNTER_KEY).onSuccess(sum -> {
             long count = Long.parseLong(sum);
-            require(
+            check(
                     count > minCount && count <= maxCount,
                     "counted " + count + " after " + minCount + ", with " + maxCount + " adds");
             minCount = count;
@@ -152,12 +157,12 @@ final class MoveTraffic {
 
     /** Leaves out the cold keys, because listing them would trigger read repair. */
     private Future<?> list() {
-        return client.list(nextNode(), PLAIN).onSuccess(keys -> require(keys.equals(PLAIN), "listed " + keys));
+        return client.list(nextNode(), PLAIN_KEY).onSuccess(keys -> check(keys.equals(PLAIN_KEY), "listed " + keys));
     }
 
-    private void require(boolean isRight, String answer) {
-        if (!isRight) {
-            wrongAnswers.add(script.nowMillis() + " ms: " + answer);
+    private void check(boolean condition, String violation) {
+        if (!condition) {
+            violations.add(script.nowMillis() + " ms: " + violation);
         }
     }
 
@@ -168,8 +173,8 @@ final class MoveTraffic {
     void assertNothingLostAmong(int... members) {
         script.awaitMembers(members);
         stopped = true;
-        script.until("the last answers", () -> lanes.stream().allMatch(lane -> lane.last.isComplete()));
-        assertThat(wrongAnswers).isEmpty();
+        script.await("the last answers", () -> workers.stream().allMatch(worker -> worker.last.isComplete()));
+        assertThat(violations).isEmpty();
         Layout layout = script.layout(members[0]);
         for (String key : coldKeys) {
             assertThat(script.holders(key, key, numbers(layout.replicas(key))))
@@ -177,8 +182,10 @@ final class MoveTraffic {
                     .hasSizeGreaterThanOrEqualTo(layout.spec().w());
         }
         int at = members[members.length - 1];
-        assertThat(client.get(at, PLAIN)).asLong().isBetween(lastAcknowledged, lastPut);
-        assertThat(client.get(at, COUNTER, MoveClient.LINEARIZABLE)).asLong().isBetween(minCount, maxCount);
+        assertThat(client.get(at, PLAIN_KEY)).asLong().isBetween(lastAcknowledged, lastPut);
+        assertThat(client.get(at, COUNTER_KEY, MoveClient.LINEARIZABLE))
+                .asLong()
+                .isBetween(minCount, maxCount);
         assertThat(client.keys(at).split(",")).containsAll(coldKeys);
     }
 

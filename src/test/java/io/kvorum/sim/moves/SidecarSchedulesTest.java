@@ -30,16 +30,16 @@ class SidecarSchedulesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void conditional_writes_go_on_without_a_dead_node_also_after_a_restart_of_another(int dead) {
+    void conditional_writes_continue_without_a_dead_node_even_after_another_restarts(int dead) {
         int restarted = dead % 3 + 1;
-        script.kill(dead, restarted);
+        script.crash(dead, restarted);
         script.start(restarted);
-        script.pass(OUTAGE_MILLIS);
+        script.advance(OUTAGE_MILLIS);
 
         for (int i = 0; i < KEYS; i++) {
             assertThat(script.client().put(restarted, "key" + i, "v", MoveClient.IF_ABSENT))
                     .isEqualTo(MoveClient.WRITTEN);
-            script.pass(OUTAGE_MILLIS / KEYS);
+            script.advance(OUTAGE_MILLIS / KEYS);
         }
         script.start(dead);
         script.awaitMembers(1, 2, 3);
@@ -47,23 +47,23 @@ class SidecarSchedulesTest {
 
     @Test
     void writes_that_need_a_dead_node_fail_definitely() {
-        script.kill(3);
-        script.pass(OUTAGE_MILLIS);
+        script.crash(3);
+        script.advance(OUTAGE_MILLIS);
 
         RequestOptions toAll = RequestOptions.NONE.with(RequestFields.W, QuorumLevel.ALL);
         for (int i = 0; i < KEYS; i++) {
             assertThat(script.client().put(1, "key" + i, "v", toAll)).startsWith("write_quorum_unavailable");
-            script.pass(OUTAGE_MILLIS / KEYS);
+            script.advance(OUTAGE_MILLIS / KEYS);
         }
     }
 
     @Test
     void nothing_is_lost_or_applied_twice_when_nodes_die_during_calls() {
         MoveTraffic traffic = new MoveTraffic(script);
-        script.wish(1, 2, 4);
-        script.reach(Stage.COPYING);
-        script.kill(1, 4);
-        script.pass(OUTAGE_MILLIS);
+        script.requestMoveTo(1, 2, 4);
+        script.advanceTo(Stage.COPYING);
+        script.crash(1, 4);
+        script.advance(OUTAGE_MILLIS);
         script.start(1, 4);
 
         traffic.assertNothingLostAmong(1, 2, 4);

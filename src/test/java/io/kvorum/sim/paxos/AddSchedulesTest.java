@@ -2,13 +2,13 @@ package io.kvorum.sim.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.check.Asked;
-import io.kvorum.check.Told;
-import io.kvorum.check.Told.Outcome;
+import io.kvorum.check.RegisterOperation;
+import io.kvorum.check.RegisterResult;
+import io.kvorum.check.RegisterResult.Outcome;
 import io.kvorum.sim.cluster.SimNode;
-import io.kvorum.sim.paxos.Script.Calls;
-import io.kvorum.sim.paxos.Script.Hold;
-import io.kvorum.sim.paxos.Script.Pending;
+import io.kvorum.sim.paxos.PaxosScript.Calls;
+import io.kvorum.sim.paxos.PaxosScript.Hold;
+import io.kvorum.sim.paxos.PaxosScript.Pending;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("long")
 class AddSchedulesTest {
-    private static final long HURRIED_MILLIS = 200;
+    private static final long SHORT_TIMEOUT_MILLIS = 200;
 
-    private final Script script = new Script();
+    private final PaxosScript script = new PaxosScript();
     private final SimNode a = script.replica(0);
     private final SimNode b = script.replica(1);
     private final SimNode c = script.replica(2);
@@ -32,153 +32,161 @@ class AddSchedulesTest {
 
     @BeforeEach
     void putTen() {
-        script.call(y, Asked.create("10"));
+        script.call(y, RegisterOperation.create("10"));
     }
 
-    private String number() {
+    private String currentValue() {
         return script.readWithout(a).value();
     }
 
-    private static String said(Pending request) {
-        return request.answer().outcome() + " " + request.answer().value();
+    private static String outcomeAndValue(Pending request) {
+        return request.awaitResult().outcome() + " " + request.awaitResult().value();
     }
 
     /** Stalls an add of 1 at x, so that later requests queue behind it. Its round finishes when the hold delivers. */
-    private Hold occupy() {
-        Hold writes = script.hold(Calls.WRITES, x, a, b, c);
-        script.begin(x, Asked.add(1));
-        return writes;
+    private Hold stallRoundAtX() {
+        Hold accepts = script.hold(Calls.ACCEPTS, x, a, b, c);
+        script.submit(x, RegisterOperation.add(1));
+        return accepts;
     }
 
     @Test
-    void adds_that_wait_share_one_round_and_each_has_its_own_verdict() {
-        Hold writes = occupy();
-        List<Pending> adds = Stream.of(Asked.add(2), Asked.add(5, 17), Asked.add(4, 17), Asked.add(1, 17))
-                .map(add -> script.begin(x, add))
+    void queued_adds_share_one_round_and_each_gets_its_own_result() {
+        Hold accepts = stallRoundAtX();
+        List<Pending> adds = Stream.of(
+                        RegisterOperation.add(2),
+                        RegisterOperation.add(5, 17),
+                        RegisterOperation.add(4, 17),
+                        RegisterOperation.add(1, 17))
+                .map(add -> script.submit(x, add))
                 .toList();
 
-        writes.deliver();
-        writes.deliver();
+        accepts.deliver();
+        accepts.deliver();
 
-        assertThat(writes.isEmpty()).as("whether two rounds were all").isTrue();
+        assertThat(accepts.isEmpty()).as("whether two rounds were all").isTrue();
         assertThat(adds)
-                .extracting(AddSchedulesTest::said)
+                .extracting(AddSchedulesTest::outcomeAndValue)
                 .containsExactly("WRITTEN 13", "CONDITION_FAILED 13", "WRITTEN 17", "CONDITION_FAILED 17");
         assertThat(script.readWithout(a))
-                .isEqualTo(Told.read("17", adds.get(2).answer().etag()));
-        assertThat(adds.get(0).answer().etag())
-                .isNotEqualTo(adds.get(2).answer().etag());
+                .isEqualTo(RegisterResult.read("17", adds.get(2).awaitResult().etag()));
+        assertThat(adds.get(0).awaitResult().etag())
+                .isNotEqualTo(adds.get(2).awaitResult().etag());
     }
 
     @Test
     void add_whose_deadline_passes_before_the_sum_is_proposed_is_left_out() {
-        Hold writes = occupy();
-        Pending hurried = script.begin(x, Asked.add(100), HURRIED_MILLIS);
-        Pending patient = script.begin(x, Asked.add(2));
-        Hold promises = script.hold(Calls.ALL, x, a, b, c);
-        writes.release();
+        Hold accepts = stallRoundAtX();
+        Pending shortDeadline = script.submit(x, RegisterOperation.add(100), SHORT_TIMEOUT_MILLIS);
+        Pending longDeadline = script.submit(x, RegisterOperation.add(2));
+        Hold prepares = script.hold(Calls.ALL, x, a, b, c);
+        accepts.release();
 
-        assertThat(hurried.answer()).isEqualTo(Told.NOTHING);
-        promises.release();
+        assertThat(shortDeadline.awaitResult()).isEqualTo(RegisterResult.NOTHING);
+        prepares.release();
 
-        assertThat(said(patient)).isEqualTo("WRITTEN 13");
+        assertThat(outcomeAndValue(longDeadline)).isEqualTo("WRITTEN 13");
     }
 
     @Test
     void add_whose_deadline_passes_after_the_sum_is_proposed_has_an_unknown_outcome() {
-        Hold writes = occupy();
-        Pending hurried = script.begin(x, Asked.add(100), HURRIED_MILLIS);
-        Pending patient = script.begin(x, Asked.add(2));
-        writes.deliver();
+        Hold accepts = stallRoundAtX();
+        Pending shortDeadline = script.submit(x, RegisterOperation.add(100), SHORT_TIMEOUT_MILLIS);
+        Pending longDeadline = script.submit(x, RegisterOperation.add(2));
+        accepts.deliver();
 
-        assertThat(hurried.answer()).isEqualTo(Told.UNKNOWN);
-        writes.release();
+        assertThat(shortDeadline.awaitResult()).isEqualTo(RegisterResult.UNKNOWN);
+        accepts.release();
 
-        assertThat(said(patient)).isEqualTo("WRITTEN 113");
+        assertThat(outcomeAndValue(longDeadline)).isEqualTo("WRITTEN 113");
     }
 
     @Test
-    void half_written_add_that_a_read_completed_is_acknowledged_and_counts_once() {
-        Hold writes = script.hold(Calls.WRITES, x, b, c);
-        Pending add = script.begin(x, Asked.add(1));
+    void partly_accepted_add_that_a_read_completed_is_acknowledged_and_applied_once() {
+        Hold accepts = script.hold(Calls.ACCEPTS, x, b, c);
+        Pending add = script.submit(x, RegisterOperation.add(1));
         assertThat(script.readWithout(c).value()).isEqualTo("11");
 
-        writes.release();
+        accepts.release();
 
-        assertThat(said(add)).isEqualTo("WRITTEN 11");
-        assertThat(number()).isEqualTo("11");
+        assertThat(outcomeAndValue(add)).isEqualTo("WRITTEN 11");
+        assertThat(currentValue()).isEqualTo("11");
     }
 
     @Test
-    void half_written_add_that_another_one_built_on_is_not_done_again() {
-        Hold writes = script.hold(Calls.WRITES, x, b, c);
-        Pending add = script.begin(x, Asked.add(1));
+    void partly_accepted_add_that_another_add_built_on_is_not_applied_again() {
+        Hold accepts = script.hold(Calls.ACCEPTS, x, b, c);
+        Pending add = script.submit(x, RegisterOperation.add(1));
         Hold late = script.hold(Calls.ALL, y, c);
-        assertThat(script.call(y, Asked.add(5)).value()).isEqualTo("16");
+        assertThat(script.call(y, RegisterOperation.add(5)).value()).isEqualTo("16");
         late.release();
 
-        writes.release();
+        accepts.release();
 
-        assertThat(add.answer()).isEqualTo(Told.UNKNOWN);
-        assertThat(number()).isEqualTo("16");
+        assertThat(add.awaitResult()).isEqualTo(RegisterResult.UNKNOWN);
+        assertThat(currentValue()).isEqualTo("16");
     }
 
     /** Holds back the accepts of x until y has completed its write, and returns the request of x. */
-    private Pending overtaken(Asked ofX, Asked ofY) {
-        Hold writes = script.hold(Calls.WRITES, x, a, b, c);
-        Pending request = script.begin(x, ofX);
+    private Pending preempt(RegisterOperation ofX, RegisterOperation ofY) {
+        Hold accepts = script.hold(Calls.ACCEPTS, x, a, b, c);
+        Pending request = script.submit(x, ofX);
         assertThat(script.call(y, ofY).outcome()).isEqualTo(Outcome.WRITTEN);
-        writes.release();
+        accepts.release();
         return request;
     }
 
     @Test
-    void overtaken_add_begins_anew_from_the_other_sum() {
-        assertThat(said(overtaken(Asked.add(1), Asked.add(5)))).isEqualTo("WRITTEN 16");
-        assertThat(number()).isEqualTo("16");
+    void preempted_add_is_retried_on_the_new_sum() {
+        assertThat(outcomeAndValue(preempt(RegisterOperation.add(1), RegisterOperation.add(5))))
+                .isEqualTo("WRITTEN 16");
+        assertThat(currentValue()).isEqualTo("16");
     }
 
     @Test
-    void overtaken_take_gets_nothing_of_a_value_that_another_took() {
-        assertThat(overtaken(Asked.TAKE, Asked.TAKE).answer()).isEqualTo(Told.ABSENT);
+    void preempted_take_finds_nothing_if_another_take_got_the_value() {
+        assertThat(preempt(RegisterOperation.TAKE, RegisterOperation.TAKE).awaitResult())
+                .isEqualTo(RegisterResult.ABSENT);
     }
 
     @Test
-    void overtaken_take_shows_the_value_that_it_deleted_in_the_end() {
-        assertThat(said(overtaken(Asked.TAKE, Asked.add(5)))).isEqualTo("WRITTEN 15");
-        assertThat(number()).isNull();
+    void preempted_take_returns_the_value_that_it_finally_deleted() {
+        assertThat(outcomeAndValue(preempt(RegisterOperation.TAKE, RegisterOperation.add(5))))
+                .isEqualTo("WRITTEN 15");
+        assertThat(currentValue()).isNull();
     }
 
     @Test
-    void half_written_take_that_a_loser_completed_gets_the_value() {
-        Hold writes = script.hold(Calls.WRITES, x, b, c);
-        Pending take = script.begin(x, Asked.TAKE);
+    void partly_accepted_take_gets_the_value_when_a_competing_take_completes_it() {
+        Hold accepts = script.hold(Calls.ACCEPTS, x, b, c);
+        Pending take = script.submit(x, RegisterOperation.TAKE);
         Hold late = script.hold(Calls.ALL, y, c);
-        assertThat(script.call(y, Asked.TAKE)).isEqualTo(Told.ABSENT);
+        assertThat(script.call(y, RegisterOperation.TAKE)).isEqualTo(RegisterResult.ABSENT);
         late.release();
 
-        writes.release();
+        accepts.release();
 
-        assertThat(said(take)).isEqualTo("WRITTEN 10");
+        assertThat(outcomeAndValue(take)).isEqualTo("WRITTEN 10");
     }
 
     @Test
-    void overtaken_write_keeps_the_expiry_that_stands_in_the_end() {
+    void preempted_write_keeps_the_latest_expiry() {
         String etag = script.readWithout(a).etag();
-        overtaken(Asked.keepingExpiry("20"), Asked.changeExpiry(etag, 5_000)).answer();
+        preempt(RegisterOperation.keepingExpiry("20"), RegisterOperation.changeExpiry(etag, 5_000))
+                .awaitResult();
 
-        assertThat(number()).isEqualTo("20");
-        script.pass(5_000);
-        assertThat(number()).isNull();
+        assertThat(currentValue()).isEqualTo("20");
+        script.advance(5_000);
+        assertThat(currentValue()).isNull();
     }
 
     @Test
     void take_of_a_key_without_a_value_leaves_no_trace() {
-        script.call(x, Asked.TAKE);
-        script.until("the key is purged", () -> script.states().stream().allMatch(state -> state.isEmpty()));
+        script.call(x, RegisterOperation.TAKE);
+        script.await("the key is purged", () -> script.distinctStates().stream().allMatch(state -> state.isEmpty()));
 
-        assertThat(script.call(x, Asked.TAKE)).isEqualTo(Told.ABSENT);
+        assertThat(script.call(x, RegisterOperation.TAKE)).isEqualTo(RegisterResult.ABSENT);
 
-        assertThat(script.states()).allMatch(state -> state.isEmpty());
+        assertThat(script.distinctStates()).allMatch(state -> state.isEmpty());
     }
 }

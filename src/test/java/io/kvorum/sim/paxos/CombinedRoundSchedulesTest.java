@@ -2,14 +2,14 @@ package io.kvorum.sim.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.check.Asked;
-import io.kvorum.check.Told;
+import io.kvorum.check.RegisterOperation;
+import io.kvorum.check.RegisterResult;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.Tuning;
-import io.kvorum.sim.faults.FaultPlayer;
-import io.kvorum.sim.paxos.Script.Calls;
-import io.kvorum.sim.paxos.Script.Hold;
-import io.kvorum.sim.paxos.Script.Pending;
+import io.kvorum.sim.faults.FaultInjector;
+import io.kvorum.sim.paxos.PaxosScript.Calls;
+import io.kvorum.sim.paxos.PaxosScript.Hold;
+import io.kvorum.sim.paxos.PaxosScript.Pending;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,126 +28,131 @@ class CombinedRoundSchedulesTest {
             .findFirst()
             .orElseThrow();
 
-    private Script script;
+    private PaxosScript script;
     private SimNode home;
     private SimNode b;
     private SimNode c;
     private SimNode x;
-    private Told first;
+    private RegisterResult first;
 
     @BeforeEach
     void startCluster() {
-        script = new Script(ALWAYS_BUSY);
+        script = new PaxosScript(ALWAYS_BUSY);
         home = script.replica(0);
         b = script.replica(1);
         c = script.replica(2);
         x = script.coordinator(0);
-        first = script.call(home, Asked.create("first"));
+        first = script.call(home, RegisterOperation.create("first"));
     }
 
     /** Makes the write during which the home probes the other replicas. Its later rounds are combined. */
-    private Told warmUp() {
-        return script.call(home, Asked.after(first, "old").lasting(3_000));
+    private RegisterResult warmUp() {
+        return script.call(home, RegisterOperation.after(first, "old").lasting(3_000));
     }
 
     private String valueAt(SimNode replica) {
-        return script.held(replica).last().value().asText();
+        return script.stateAt(replica).last().value().asText();
     }
 
-    private void assertStands(String value) {
-        for (SimNode silent : List.of(home, b, c)) {
-            assertThat(script.readWithout(silent).value()).isEqualTo(value);
+    private void assertEveryMajorityReads(String value) {
+        for (SimNode excluded : List.of(home, b, c)) {
+            assertThat(script.readWithout(excluded).value()).isEqualTo(value);
         }
     }
 
     @Test
-    void one_call_to_one_replica_decides_and_the_home_holds_nothing_before_it() {
-        Told old = warmUp();
+    void one_call_to_one_replica_decides_and_the_home_stores_the_value_only_afterwards() {
+        RegisterResult old = warmUp();
         Hold toB = script.hold(Calls.ALL, home, b);
         script.hold(Calls.ALL, home, c);
-        Pending write = script.begin(home, Asked.after(old, "new"));
+        Pending write = script.submit(home, RegisterOperation.after(old, "new"));
         assertThat(valueAt(home)).isEqualTo("old");
 
         toB.deliver();
 
-        assertThat(write.isAnswered()).isTrue();
-        assertThat(write.answer().isWritten()).isTrue();
-        assertStands("new");
+        assertThat(write.isDone()).isTrue();
+        assertThat(write.awaitResult().isWritten()).isTrue();
+        assertEveryMajorityReads("new");
     }
 
     @Test
-    void replica_that_has_not_read_the_probe_gets_two_steps() {
+    void replica_that_missed_the_probe_gets_separate_prepare_and_accept() {
         script.hold(Calls.COMBINED, home, c);
-        Told old = warmUp();
+        RegisterResult old = warmUp();
 
-        script.call(home, Asked.after(old, "new"));
+        script.call(home, RegisterOperation.after(old, "new"));
 
         assertThat(valueAt(c)).isEqualTo("new");
     }
 
     @Test
     void home_that_missed_a_write_does_not_replace_it() {
-        Told old = warmUp();
+        RegisterResult old = warmUp();
         script.hold(Calls.ALL, x, home);
-        Told missed = script.call(x, Asked.after(old, "missed"));
+        RegisterResult missed = script.call(x, RegisterOperation.after(old, "missed"));
 
-        assertThat(script.call(home, Asked.after(old, "new"))).isEqualTo(Told.conditionFailed(missed.etag()));
-        assertStands("missed");
+        assertThat(script.call(home, RegisterOperation.after(old, "new")))
+                .isEqualTo(RegisterResult.conditionFailed(missed.etag()));
+        assertEveryMajorityReads("missed");
     }
 
     @Test
     void round_that_one_replica_refuses_does_not_wait_for_a_silent_one() {
-        Told old = warmUp();
+        RegisterResult old = warmUp();
         script.hold(Calls.ALL, x, b);
-        Told missed = script.call(x, Asked.after(old, "missed"));
+        RegisterResult missed = script.call(x, RegisterOperation.after(old, "missed"));
         script.hold(Calls.ALL, home, c);
 
-        Pending write = script.begin(home, Asked.after(missed, "new"));
-        script.pass(250);
+        Pending write = script.submit(home, RegisterOperation.after(missed, "new"));
+        script.advance(250);
 
-        assertThat(write.isAnswered()).isTrue();
-        assertThat(write.answer().isWritten()).isTrue();
+        assertThat(write.isDone()).isTrue();
+        assertThat(write.awaitResult().isWritten()).isTrue();
     }
 
     @Test
-    void combined_step_that_fails_leaves_no_hint() {
-        Told old = warmUp();
+    void failed_combined_round_leaves_no_hint() {
+        RegisterResult old = warmUp();
         script.hold(Calls.ALL, x, home);
-        script.call(x, Asked.after(old, "missed"));
+        script.call(x, RegisterOperation.after(old, "missed"));
         script.hold(Calls.VOTES, home, b, c);
 
-        assertThat(script.call(home, Asked.after(old, "new")).isWritten()).isFalse();
-        script.pass(5_000);
+        assertThat(script.call(home, RegisterOperation.after(old, "new")).isWritten())
+                .isFalse();
+        script.advance(5_000);
 
-        assertStands("missed");
+        assertEveryMajorityReads("missed");
     }
 
     @Test
-    void replica_that_missed_a_write_gets_the_next_one_all_the_same() {
-        Told old = warmUp();
+    void replica_that_missed_a_write_still_gets_the_next_one() {
+        RegisterResult old = warmUp();
         script.hold(Calls.ALL, x, c);
-        Told missed = script.call(x, Asked.after(old, "missed"));
+        RegisterResult missed = script.call(x, RegisterOperation.after(old, "missed"));
 
-        assertThat(script.call(home, Asked.after(missed, "new")).isWritten()).isTrue();
+        assertThat(script.call(home, RegisterOperation.after(missed, "new")).isWritten())
+                .isTrue();
         assertThat(valueAt(c)).isEqualTo("new");
     }
 
     @Test
     void value_that_has_expired_at_the_others_is_not_replaced() {
-        Told old = warmUp();
-        b.clock().skew(4_000);
-        c.clock().skew(4_000);
+        RegisterResult old = warmUp();
+        b.clock().setOffset(4_000);
+        c.clock().setOffset(4_000);
 
-        assertThat(script.call(home, Asked.after(old, "new"))).isEqualTo(Told.conditionFailed(null));
+        assertThat(script.call(home, RegisterOperation.after(old, "new")))
+                .isEqualTo(RegisterResult.conditionFailed(null));
     }
 
     @Test
-    void home_whose_disk_hangs_sends_no_combined_step_and_writes_in_two() {
-        Told old = warmUp();
+    void home_with_a_hung_disk_falls_back_to_two_phases() {
+        RegisterResult old = warmUp();
         Hold combined = script.holdEverywhere(Calls.COMBINED);
-        home.slowDisk(FaultPlayer.RECOVERS_WITHIN);
+        home.slowDisk(FaultInjector.RECOVERY_TIMEOUT_NANOS);
 
-        assertThat(script.call(home, Asked.after(old, "new")).isWritten()).isTrue();
+        assertThat(script.call(home, RegisterOperation.after(old, "new")).isWritten())
+                .isTrue();
         assertThat(combined.isEmpty()).isTrue();
     }
 }

@@ -3,9 +3,9 @@ package io.kvorum.sim.paxos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.CoordinatorMessages;
-import io.kvorum.check.Asked;
+import io.kvorum.check.RegisterOperation;
+import io.kvorum.check.RegisterResult;
 import io.kvorum.check.Registers;
-import io.kvorum.check.Told;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.sim.clients.SimClient;
@@ -13,7 +13,7 @@ import io.kvorum.sim.cluster.SimBuild;
 import io.kvorum.sim.cluster.SimCluster;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
-import io.kvorum.sim.faults.FaultPlayer;
+import io.kvorum.sim.faults.FaultInjector;
 import io.kvorum.testing.Requests;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.WriteId;
@@ -44,7 +44,7 @@ class DistanceTest {
     private final SimClient reader = new SimClient(cluster, "reader", random);
     private final RegisterClient writer = new RegisterClient(cluster, random);
     private final SimNode node = cluster.nodes().get(0);
-    private int keys;
+    private int keyCount;
 
     enum Kind {
         GET(1),
@@ -63,28 +63,31 @@ class DistanceTest {
     void start() {
         cluster.network().addRoundTrip(ROUND_TRIP_NANOS);
         cluster.nodes().forEach(SimNode::start);
-        cluster.time().runUntil(() -> cluster.nodes().stream().allMatch(SimNode::votes), FaultPlayer.RECOVERS_WITHIN);
-        cluster.time().run(2 * SECOND);
+        cluster.time()
+                .runUntil(
+                        () -> cluster.nodes().stream().allMatch(SimNode::canVote),
+                        FaultInjector.RECOVERY_TIMEOUT_NANOS);
+        cluster.time().advance(2 * SECOND);
     }
 
     @ParameterizedTest
     @EnumSource
     void calls_of_one_kind_take_at_most_a_quarter_longer_than_their_round_trips(Kind kind) {
-        load(1, kind);
+        runWorkload(1, kind);
 
-        load(2, kind).forEach(DistanceTest::assertPrompt);
+        runWorkload(2, kind).forEach(DistanceTest::assertLatency);
     }
 
     @Test
-    void mixed_calls_are_as_prompt_and_none_fails_when_a_peer_freezes() {
-        load(2, Kind.values());
-        load(3, Kind.values()).forEach(DistanceTest::assertPrompt);
+    void mixed_calls_keep_their_latency_and_none_fails_when_a_peer_freezes() {
+        runWorkload(2, Kind.values());
+        runWorkload(3, Kind.values()).forEach(DistanceTest::assertLatency);
 
-        cluster.time().after(SECOND / 10, cluster.nodes().get(1)::pause);
-        load(1, Kind.values());
+        cluster.time().schedule(SECOND / 10, cluster.nodes().get(1)::pause);
+        runWorkload(1, Kind.values());
     }
 
-    private static void assertPrompt(Kind kind, List<Long> nanos) {
+    private static void assertLatency(Kind kind, List<Long> nanos) {
         Collections.sort(nanos);
         assertThat(nanos.get(nanos.size() * 99 / 100))
                 .as("the p99 of %s", kind)
@@ -92,39 +95,41 @@ class DistanceTest {
     }
 
     /** Runs the workload, requires every call to succeed, and returns the latencies in nanoseconds. */
-    private Map<Kind, List<Long>> load(int seconds, Kind... kinds) {
-        Map<Kind, List<Long>> took = new EnumMap<>(Kind.class);
+    private Map<Kind, List<Long>> runWorkload(int seconds, Kind... kinds) {
+        Map<Kind, List<Long>> latencies = new EnumMap<>(Kind.class);
         List<Boolean> outcomes = new ArrayList<>();
         int calls = seconds * CALLS_PER_SECOND;
         for (int i = 0; i < calls; i++) {
             Kind kind = kinds[i % kinds.length];
             long delay = random.nextLong(seconds * SECOND);
-            long began = cluster.time().nowNanos() + delay;
-            Consumer<Boolean> ended = succeeded -> {
+            long startNanos = cluster.time().nowNanos() + delay;
+            Consumer<Boolean> onComplete = succeeded -> {
                 outcomes.add(succeeded);
-                took.computeIfAbsent(kind, first -> new ArrayList<>())
-                        .add(cluster.time().nowNanos() - began);
+                latencies
+                        .computeIfAbsent(kind, first -> new ArrayList<>())
+                        .add(cluster.time().nowNanos() - startNanos);
             };
-            cluster.time().after(delay, () -> call(kind, ended));
+            cluster.time().schedule(delay, () -> call(kind, onComplete));
         }
-        cluster.time().runUntil(() -> outcomes.size() == calls, FaultPlayer.RECOVERS_WITHIN);
+        cluster.time().runUntil(() -> outcomes.size() == calls, FaultInjector.RECOVERY_TIMEOUT_NANOS);
         assertThat(outcomes).hasSize(calls).containsOnly(true);
         cluster.history().verify();
-        return took;
+        return latencies;
     }
 
-    private void call(Kind kind, Consumer<Boolean> ended) {
+    private void call(Kind kind, Consumer<Boolean> onComplete) {
         String key = newKey();
-        Consumer<Told> written = told -> ended.accept(told.isWritten());
+        Consumer<RegisterResult> onWritten = result -> onComplete.accept(result.isWritten());
         switch (kind) {
             case GET ->
                 reader.call(
                         node,
                         new CoordinatorMessages.Read(Requests.read(key, null, reader.deadline())),
-                        answer -> ended.accept(answer.succeeded()));
-            case PUT -> writer.call(node, key, Asked.put("value"), false, written);
-            case CONDITIONAL -> writer.call(node, key, Asked.create("value"), false, written);
-            case CONDITIONAL_WITH_ID -> writer.attempt(node, key, Asked.create("value"), newId(), false, written);
+                        response -> onComplete.accept(response.succeeded()));
+            case PUT -> writer.call(node, key, RegisterOperation.put("value"), false, onWritten);
+            case CONDITIONAL -> writer.call(node, key, RegisterOperation.create("value"), false, onWritten);
+            case CONDITIONAL_WITH_ID ->
+                writer.attempt(node, key, RegisterOperation.create("value"), newId(), false, onWritten);
         }
     }
 
@@ -132,15 +137,16 @@ class DistanceTest {
     private String newKey() {
         String key;
         do {
-            key = Registers.PREFIX + keys++;
+            key = Registers.PREFIX + keyCount++;
         } while (!cluster.replicas(node.process().topology(), key).get(0).equals(node));
         return key;
     }
 
     private RequestOptions newId() {
-        HybridTimestamp birth = HybridTimestamp.ofMillis(node.process().clock().fastestMillis());
+        HybridTimestamp createdAt =
+                HybridTimestamp.ofMillis(node.process().clock().fastestMillis());
         return RequestOptions.NONE
-                .with(RequestFields.ID, new WriteId(birth, "client" + keys))
+                .with(RequestFields.ID, new WriteId(createdAt, "client" + keyCount))
                 .with(RequestFields.FIRST, true);
     }
 }

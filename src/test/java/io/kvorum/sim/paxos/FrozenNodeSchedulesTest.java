@@ -2,11 +2,10 @@ package io.kvorum.sim.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Optional;
 import io.kvorum.bus.CoordinatorMessages.Write;
-import io.kvorum.check.Asked;
-import io.kvorum.check.Told;
-import io.kvorum.check.Told.Outcome;
+import io.kvorum.check.RegisterOperation;
+import io.kvorum.check.RegisterResult;
+import io.kvorum.check.RegisterResult.Outcome;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.request.RequestFields;
@@ -14,9 +13,9 @@ import io.kvorum.request.RequestOptions;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
-import io.kvorum.sim.paxos.Script.Calls;
-import io.kvorum.sim.paxos.Script.Hold;
-import io.kvorum.sim.paxos.Script.Pending;
+import io.kvorum.sim.paxos.PaxosScript.Calls;
+import io.kvorum.sim.paxos.PaxosScript.Hold;
+import io.kvorum.sim.paxos.PaxosScript.Pending;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
 import io.kvorum.version.Value;
@@ -24,6 +23,7 @@ import io.kvorum.version.WriteId;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -40,91 +40,99 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class FrozenNodeSchedulesTest {
     /** Long enough for a node to be suspected or a key to become idle, but far shorter than a timeout. */
-    private static final long SOON_MILLIS = 160;
+    private static final long PROMPT_MILLIS = 160;
 
-    private final Script script = new Script();
+    private final PaxosScript script = new PaxosScript();
     private final SimNode a = script.replica(0);
     private final SimNode b = script.replica(1);
     private final SimNode c = script.replica(2);
     private final SimNode x = script.coordinator(0);
 
-    private Pending begin(SimNode node, Asked asked) {
-        return script.beginAsClient(node, asked, SimSettings.TIMEOUT_MILLIS);
+    private Pending submit(SimNode node, RegisterOperation operation) {
+        return script.submitAsClient(node, operation, SimSettings.TIMEOUT_MILLIS);
     }
 
-    private Told answerSoon(SimNode node, Asked asked) {
-        Pending request = begin(node, asked);
-        script.pass(SOON_MILLIS);
-        assertThat(request.isAnswered())
-                .as("whether %s was answered soon", asked)
+    private RegisterResult callPromptly(SimNode node, RegisterOperation operation) {
+        Pending request = submit(node, operation);
+        script.advance(PROMPT_MILLIS);
+        assertThat(request.isDone())
+                .as("whether %s was answered soon", operation)
                 .isTrue();
-        return request.answer();
+        return request.awaitResult();
     }
 
     /** Resumes node a, lets it process its backlog, and reads the key. */
-    private String valueAfterThaw() {
+    private String valueAfterResume() {
         a.resume();
-        script.pass(2 * SimSettings.TIMEOUT_MILLIS);
+        script.advance(2 * SimSettings.TIMEOUT_MILLIS);
         return script.readWithout(b).value();
     }
 
     static Stream<Arguments> writesOfTen() {
         return Stream.of(1, 2)
                 .flatMap(replica -> Stream.of(
-                        Arguments.of(replica, Asked.put("7"), Outcome.WRITTEN, "7"),
-                        Arguments.of(replica, Asked.add(1), Outcome.WRITTEN, "11"),
-                        Arguments.of(replica, Asked.add(1, 10), Outcome.CONDITION_FAILED, "10"),
-                        Arguments.of(replica, Asked.create("7"), Outcome.CONDITION_FAILED, "10"),
-                        Arguments.of(replica, Asked.TAKE, Outcome.WRITTEN, null)));
+                        Arguments.of(replica, RegisterOperation.put("7"), Outcome.WRITTEN, "7"),
+                        Arguments.of(replica, RegisterOperation.add(1), Outcome.WRITTEN, "11"),
+                        Arguments.of(replica, RegisterOperation.add(1, 10), Outcome.CONDITION_FAILED, "10"),
+                        Arguments.of(replica, RegisterOperation.create("7"), Outcome.CONDITION_FAILED, "10"),
+                        Arguments.of(replica, RegisterOperation.TAKE, Outcome.WRITTEN, null)));
     }
 
     @ParameterizedTest
     @MethodSource("writesOfTen")
-    void write_of_an_idle_key_at_a_replica_is_answered_soon_and_counts_once(
-            int replica, Asked asked, Outcome outcome, String left) {
-        answerSoon(a, Asked.create("10"));
+    void write_to_an_idle_key_at_a_replica_completes_promptly_and_is_applied_once(
+            int replica, RegisterOperation operation, Outcome outcome, String finalValue) {
+        callPromptly(a, RegisterOperation.create("10"));
         a.pause();
 
-        assertThat(answerSoon(script.replica(replica), asked).outcome()).isEqualTo(outcome);
-        assertThat(valueAfterThaw()).isEqualTo(left);
+        assertThat(callPromptly(script.replica(replica), operation).outcome()).isEqualTo(outcome);
+        assertThat(valueAfterResume()).isEqualTo(finalValue);
     }
 
     @Test
     void home_that_is_being_rebuilt_does_not_hold_up_a_forwarded_write() {
-        answerSoon(a, Asked.create("10"));
+        callPromptly(a, RegisterOperation.create("10"));
         a.kill();
         a.wipe();
-        script.cut(a, c);
+        script.partition(a, c);
         a.start();
-        script.pass(3_000);
+        script.advance(3_000);
 
         assertThat(a.process().isReceiving()).isTrue();
-        assertThat(answerSoon(x, Asked.add(1)).outcome()).isEqualTo(Outcome.WRITTEN);
+        assertThat(callPromptly(x, RegisterOperation.add(1)).outcome()).isEqualTo(Outcome.WRITTEN);
     }
 
     @Test
     void take_that_runs_where_it_arrived_frees_its_value_at_once() {
         String large = "v".repeat(900);
-        answerSoon(a, Asked.create(large));
+        callPromptly(a, RegisterOperation.create(large));
 
-        assertThat(answerSoon(a, Asked.TAKE).value()).isEqualTo(large);
-        assertThat(Record.of(Script.KEY, script.held(a)).line().length).isLessThan(large.length());
+        assertThat(callPromptly(a, RegisterOperation.TAKE).value()).isEqualTo(large);
+        assertThat(Record.of(PaxosScript.KEY, script.stateAt(a)).line().length).isLessThan(large.length());
     }
 
     @Test
-    void preempted_write_is_not_repeated_once_its_caller_has_left() {
-        answerSoon(a, Asked.create("10"));
+    void preempted_write_is_not_retried_after_its_client_disconnects() {
+        callPromptly(a, RegisterOperation.create("10"));
         AtomicReference<String> abandoned = new AtomicReference<>();
-        Script.Hold accepts = script.hold(Calls.WRITES, b, a, c);
-        WriteRequest early = WriteRequest.put(Script.KEY, Value.text("early"), RequestOptions.NONE, b.clock().nanoTime() + 2_000_000_000L);
-        Future<?> write = b.process().request(new Write(early.unless(() -> Optional.ofNullable(abandoned.get()))), SimSettings.TIMEOUT_MILLIS);
-        script.pass(Script.MOVE_MILLIS);
+        PaxosScript.Hold accepts = script.hold(Calls.ACCEPTS, b, a, c);
+        WriteRequest early = WriteRequest.put(
+                PaxosScript.KEY,
+                Value.text("early"),
+                RequestOptions.NONE,
+                b.clock().nanoTime() + 2_000_000_000L);
+        Future<?> write = b.process()
+                .request(
+                        new Write(early.withAbandonment(() -> Optional.ofNullable(abandoned.get()))),
+                        SimSettings.TIMEOUT_MILLIS);
+        script.advance(PaxosScript.STEP_MILLIS);
         abandoned.set("The client closed the connection");
-        Script.Hold toB = script.hold(Calls.ALL, a, b);
-        assertThat(begin(a, Asked.put("late")).answer().isWritten()).isTrue();
+        PaxosScript.Hold toB = script.hold(Calls.ALL, a, b);
+        assertThat(submit(a, RegisterOperation.put("late")).awaitResult().isWritten())
+                .isTrue();
 
         accepts.release();
-        script.until("the early write has ended", write::isComplete);
+        script.await("the early write has ended", write::isComplete);
         toB.release();
 
         assertThat(ReplicaFailures.is(write.cause(), FailureCode.OUTCOME_UNKNOWN))
@@ -133,119 +141,123 @@ class FrozenNodeSchedulesTest {
     }
 
     /** Allows enough time to confirm that a busy key's home is unresponsive, and to run one round. */
-    private List<Told> answersWithin250Millis(List<Pending> requests) {
-        script.pass(250);
-        assertThat(requests).allMatch(Pending::isAnswered);
-        return requests.stream().map(Pending::answer).toList();
+    private List<RegisterResult> resultsWithin250Millis(List<Pending> requests) {
+        script.advance(250);
+        assertThat(requests).allMatch(Pending::isDone);
+        return requests.stream().map(Pending::awaitResult).toList();
     }
 
     @ParameterizedTest
     @MethodSource("writesOfTen")
-    void write_of_a_busy_key_at_a_replica_is_answered_soon_and_counts_once(
-            int replica, Asked asked, Outcome outcome, String left) {
-        begin(a, Asked.create("10")).answer();
+    void write_to_a_busy_key_at_a_replica_completes_promptly_and_is_applied_once(
+            int replica, RegisterOperation operation, Outcome outcome, String finalValue) {
+        submit(a, RegisterOperation.create("10")).awaitResult();
         a.pause();
 
-        List<Told> told = answersWithin250Millis(List.of(begin(script.replica(replica), asked)));
+        List<RegisterResult> results = resultsWithin250Millis(List.of(submit(script.replica(replica), operation)));
 
-        assertThat(told).extracting(Told::outcome).containsExactly(outcome);
-        assertThat(valueAfterThaw()).isEqualTo(left);
+        assertThat(results).extracting(RegisterResult::outcome).containsExactly(outcome);
+        assertThat(valueAfterResume()).isEqualTo(finalValue);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void adds_go_on_when_a_replica_freezes_between_the_phases_of_its_round(int frozen) {
+    void adds_continue_when_a_replica_freezes_between_the_phases_of_its_round(int frozen) {
         List<SimNode> others = new ArrayList<>(List.of(a, b, c));
         SimNode proposer = others.remove(frozen);
-        begin(a, Asked.create("10")).answer();
-        script.pass(SOON_MILLIS);
-        script.hold(Calls.WRITES, proposer, others.get(0), others.get(1));
-        begin(proposer, Asked.add(100));
+        submit(a, RegisterOperation.create("10")).awaitResult();
+        script.advance(PROMPT_MILLIS);
+        script.hold(Calls.ACCEPTS, proposer, others.get(0), others.get(1));
+        submit(proposer, RegisterOperation.add(100));
         proposer.pause();
 
-        List<Told> told = answersWithin250Millis(
-                others.stream().map(node -> begin(node, Asked.add(1))).toList());
+        List<RegisterResult> results = resultsWithin250Millis(others.stream()
+                .map(node -> submit(node, RegisterOperation.add(1)))
+                .toList());
 
-        assertThat(told).extracting(Told::value).containsExactlyInAnyOrder("11", "12");
+        assertThat(results).extracting(RegisterResult::value).containsExactlyInAnyOrder("11", "12");
     }
 
     @Test
     void replica_runs_the_write_of_an_idle_key_and_forwards_that_of_a_busy_one() {
-        begin(a, Asked.create("10")).answer();
+        submit(a, RegisterOperation.create("10")).awaitResult();
         Hold ownRounds = script.hold(Calls.VOTES, b, a, c);
 
-        assertThat(begin(b, Asked.add(1)).answer().value()).isEqualTo("11");
+        assertThat(submit(b, RegisterOperation.add(1)).awaitResult().value()).isEqualTo("11");
         assertThat(ownRounds.isEmpty()).isTrue();
 
-        script.pass(SOON_MILLIS);
-        Pending ofIdleKey = begin(b, Asked.add(1));
+        script.advance(PROMPT_MILLIS);
+        Pending ofIdleKey = submit(b, RegisterOperation.add(1));
         assertThat(ownRounds.isEmpty()).isFalse();
         ownRounds.release();
-        assertThat(ofIdleKey.answer().value()).isEqualTo("12");
+        assertThat(ofIdleKey.awaitResult().value()).isEqualTo("12");
     }
 
     @Test
     void add_that_another_round_completes_and_overwrites_learns_its_sum_from_the_receipt() {
-        Hold writes = script.hold(Calls.WRITES, b, a, c);
-        Pending slow = begin(b, Asked.add(1));
+        Hold accepts = script.hold(Calls.ACCEPTS, b, a, c);
+        Pending slow = submit(b, RegisterOperation.add(1));
         script.hold(Calls.VOTES, a, c);
-        assertThat(begin(a, Asked.add(2)).answer().value()).isEqualTo("3");
+        assertThat(submit(a, RegisterOperation.add(2)).awaitResult().value()).isEqualTo("3");
 
-        writes.release();
+        accepts.release();
 
-        assertThat(slow.answer().value()).isEqualTo("1");
+        assertThat(slow.awaitResult().value()).isEqualTo("1");
         assertThat(script.readWithout(c).value()).isEqualTo("3");
     }
 
     @Test
-    void replica_repeats_a_write_with_the_id_of_its_client_when_the_home_freezes() {
-        begin(a, Asked.create("10")).answer();
+    void replica_retries_a_write_with_the_clients_id_when_the_home_freezes() {
+        submit(a, RegisterOperation.create("10")).awaitResult();
         a.pause();
         RequestOptions id = RequestOptions.NONE
                 .with(RequestFields.ID, new WriteId(HybridTimestamp.ofMillis(script.nowMillis()), "shop"))
                 .with(RequestFields.FIRST, true);
 
-        assertThat(script.attemptAsClient(b, Asked.add(1), id).answerWithin(250).value())
+        assertThat(script.attemptAsClient(b, RegisterOperation.add(1), id)
+                        .awaitResultWithin(250)
+                        .value())
                 .isEqualTo("11");
-        assertThat(valueAfterThaw()).isEqualTo("11");
+        assertThat(valueAfterResume()).isEqualTo("11");
     }
 
     @Test
-    void one_of_two_creators_wins_and_the_other_hears_that_it_lost() {
+    void one_of_two_creates_wins_and_the_other_fails_its_condition() {
         a.pause();
 
-        List<Pending> creators = List.of(begin(b, Asked.create("b")), begin(c, Asked.create("c")));
-        script.pass(2 * SOON_MILLIS);
+        List<Pending> creators =
+                List.of(submit(b, RegisterOperation.create("b")), submit(c, RegisterOperation.create("c")));
+        script.advance(2 * PROMPT_MILLIS);
 
-        assertThat(creators).allMatch(Pending::isAnswered);
+        assertThat(creators).allMatch(Pending::isDone);
         assertThat(creators)
-                .extracting(creator -> creator.answer().outcome())
+                .extracting(creator -> creator.awaitResult().outcome())
                 .containsExactlyInAnyOrder(Outcome.WRITTEN, Outcome.CONDITION_FAILED);
     }
 
     @Test
-    void node_that_is_no_replica_forwards_past_a_suspected_one() {
+    void non_replica_skips_a_suspected_replica_when_forwarding() {
         a.pause();
-        Pending stuck = begin(x, Asked.put("first"));
-        script.pass(SOON_MILLIS);
+        Pending stuck = submit(x, RegisterOperation.put("first"));
+        script.advance(PROMPT_MILLIS);
 
-        assertThat(answerSoon(x, Asked.put("second")).isWritten()).isTrue();
-        assertThat(answerSoon(x, Asked.create("third")).outcome()).isEqualTo(Outcome.CONDITION_FAILED);
-        assertThat(stuck.answer()).isEqualTo(Told.UNKNOWN);
+        assertThat(callPromptly(x, RegisterOperation.put("second")).isWritten()).isTrue();
+        assertThat(callPromptly(x, RegisterOperation.create("third")).outcome()).isEqualTo(Outcome.CONDITION_FAILED);
+        assertThat(stuck.awaitResult()).isEqualTo(RegisterResult.UNKNOWN);
     }
 
     @Test
-    void add_whose_home_pauses_in_its_round_counts_once_beside_a_later_one() {
-        Hold writes = script.hold(Calls.WRITES, a, b, c);
-        Pending first = begin(x, Asked.add(1));
+    void add_whose_home_pauses_mid_round_is_applied_once_despite_a_later_add() {
+        Hold accepts = script.hold(Calls.ACCEPTS, a, b, c);
+        Pending first = submit(x, RegisterOperation.add(1));
         a.pause();
-        script.pass(SOON_MILLIS);
-        assertThat(answerSoon(x, Asked.add(2)).value()).isEqualTo("3");
+        script.advance(PROMPT_MILLIS);
+        assertThat(callPromptly(x, RegisterOperation.add(2)).value()).isEqualTo("3");
 
         a.resume();
-        writes.release();
+        accepts.release();
 
-        assertThat(first.answer().value()).isEqualTo("1");
-        assertThat(valueAfterThaw()).isEqualTo("3");
+        assertThat(first.awaitResult().value()).isEqualTo("1");
+        assertThat(valueAfterResume()).isEqualTo("3");
     }
 }

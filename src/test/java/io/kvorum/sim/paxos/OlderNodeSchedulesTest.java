@@ -3,16 +3,16 @@ package io.kvorum.sim.paxos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.CoordinatorMessages;
-import io.kvorum.check.Asked;
+import io.kvorum.check.RegisterOperation;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.paxos.PaxosMessage;
 import io.kvorum.paxos.Vote;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.cluster.Tuning;
-import io.kvorum.sim.paxos.Script.Calls;
-import io.kvorum.sim.paxos.Script.Hold;
-import io.kvorum.sim.paxos.Script.Pending;
+import io.kvorum.sim.paxos.PaxosScript.Calls;
+import io.kvorum.sim.paxos.PaxosScript.Hold;
+import io.kvorum.sim.paxos.PaxosScript.Pending;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
 import java.util.List;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("long")
 class OlderNodeSchedulesTest {
-    private final Script script = new Script(Tuning.NONE, "{\"cluster\":{\"maxLevel\":6}}");
+    private final PaxosScript script = new PaxosScript(Tuning.NONE, "{\"cluster\":{\"maxLevel\":6}}");
     private final SimNode home = script.replica(0);
     private final SimNode b = script.replica(1);
 
@@ -34,18 +34,18 @@ class OlderNodeSchedulesTest {
     void replica_forwards_the_write_of_an_idle_key_to_the_home() {
         Hold ownRounds = script.hold(Calls.VOTES, b, home, script.replica(2));
 
-        Pending add = script.beginAsClient(b, Asked.add(1), SimSettings.TIMEOUT_MILLIS);
+        Pending add = script.submitAsClient(b, RegisterOperation.add(1), SimSettings.TIMEOUT_MILLIS);
 
         assertThat(ownRounds.isEmpty()).isTrue();
-        assertThat(add.answer().value()).isEqualTo("1");
+        assertThat(add.awaitResult().value()).isEqualTo("1");
     }
 
     @Test
     void home_sends_an_older_node_to_the_queue_of_the_key() {
         PaxosMessage prepare =
-                new PaxosMessage.PrepareInTurn("", Script.KEY, HybridTimestamp.ofMillis(script.nowMillis()));
+                new PaxosMessage.PrepareInTurn("", PaxosScript.KEY, HybridTimestamp.ofMillis(script.nowMillis()));
 
-        List<Vote> votes = script.answer(home, new CoordinatorMessages.CastVotes(List.of(prepare)));
+        List<Vote> votes = script.requestOrFail(home, new CoordinatorMessages.CastVotes(List.of(prepare)));
 
         assertThat(votes).singleElement().isInstanceOfSatisfying(Vote.Failed.class, failed -> assertThat(
                         failed.cause().code())
@@ -54,29 +54,30 @@ class OlderNodeSchedulesTest {
 
     @Test
     void proposal_ends_the_turn_of_an_older_node_even_if_the_home_cannot_vote_on_it() {
-        script.call(home, Asked.add(1));
+        script.call(home, RegisterOperation.add(1));
         lendTurn();
-        Pending add = script.beginAsClient(home, Asked.add(1), SimSettings.TIMEOUT_MILLIS);
+        Pending add = script.submitAsClient(home, RegisterOperation.add(1), SimSettings.TIMEOUT_MILLIS);
 
-        PaxosMessage accept = new PaxosMessage.Accept("of another list", Record.of(Script.KEY, script.held(home)));
-        script.answer(home, new CoordinatorMessages.CastVotes(List.of(accept)));
+        PaxosMessage accept =
+                new PaxosMessage.Accept("of another list", Record.of(PaxosScript.KEY, script.stateAt(home)));
+        script.requestOrFail(home, new CoordinatorMessages.CastVotes(List.of(accept)));
 
-        assertThat(add.answerWithin(50).value()).isEqualTo("2");
+        assertThat(add.awaitResultWithin(50).value()).isEqualTo("2");
     }
 
     private void lendTurn() {
         long deadline = home.clock().nanoTime() + TimeUnit.SECONDS.toNanos(1);
-        script.answer(home, new CoordinatorMessages.BorrowTurn(Script.KEY, deadline));
+        script.requestOrFail(home, new CoordinatorMessages.BorrowTurn(PaxosScript.KEY, deadline));
     }
 
     @Test
     void home_holds_its_rounds_back_for_a_slow_older_node_but_fails_no_call_if_it_freezes() {
         lendTurn();
 
-        Pending add = script.beginAsClient(home, Asked.add(1), SimSettings.TIMEOUT_MILLIS);
-        script.pass(900);
+        Pending add = script.submitAsClient(home, RegisterOperation.add(1), SimSettings.TIMEOUT_MILLIS);
+        script.advance(900);
 
-        assertThat(add.isAnswered()).isFalse();
-        assertThat(add.answerWithin(160).value()).isEqualTo("1");
+        assertThat(add.isDone()).isFalse();
+        assertThat(add.awaitResultWithin(160).value()).isEqualTo("1");
     }
 }

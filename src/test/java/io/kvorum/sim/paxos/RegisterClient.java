@@ -2,8 +2,8 @@ package io.kvorum.sim.paxos;
 
 import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
-import io.kvorum.check.Asked;
-import io.kvorum.check.Told;
+import io.kvorum.check.RegisterOperation;
+import io.kvorum.check.RegisterResult;
 import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
 import io.kvorum.failure.FailureCode;
@@ -50,125 +50,158 @@ public final class RegisterClient {
     /**
      * Sends one operation with the default timeout.
      *
-     * @param here whether this node must run the Paxos round itself, as it does when it cannot forward the request
+     * @param noForwarding whether this node must run the Paxos round itself, as it does when it cannot forward the request
      */
-    public void call(SimNode node, String key, Asked asked, boolean here, Consumer<Told> answered) {
-        call(node, key, asked, here, SimSettings.TIMEOUT_MILLIS, answered);
+    public void call(
+            SimNode node,
+            String key,
+            RegisterOperation operation,
+            boolean noForwarding,
+            Consumer<RegisterResult> onResult) {
+        call(node, key, operation, noForwarding, SimSettings.TIMEOUT_MILLIS, onResult);
     }
 
     /** Sends one operation. The timeout applies to writes; reads always use the default. */
-    void call(SimNode node, String key, Asked asked, boolean here, long writeMillis, Consumer<Told> answered) {
-        cluster.log(() -> key + " at " + node.id() + ": " + asked);
-        Consumer<Told> logged = told -> {
-            cluster.log(() -> key + " at " + node.id() + ": " + asked + " came to " + told);
-            answered.accept(told);
+    void call(
+            SimNode node,
+            String key,
+            RegisterOperation operation,
+            boolean noForwarding,
+            long writeTimeoutMillis,
+            Consumer<RegisterResult> onResult) {
+        cluster.log(() -> key + " at " + node.id() + ": " + operation);
+        Consumer<RegisterResult> logged = result -> {
+            cluster.log(() -> key + " at " + node.id() + ": " + operation + " came to " + result);
+            onResult.accept(result);
         };
-        if (asked.isRead()) {
+        if (operation.isRead()) {
             client.call(
                     node,
-                    read(key, asked, here),
-                    answer -> logged.accept(told(answer, read -> shown(asked, read.versioned()))));
+                    readMessage(key, operation, noForwarding),
+                    response -> logged.accept(toResult(response, read -> readResult(operation, read.versioned()))));
         } else {
-            send(node, asked, write(key, asked, here, cluster.time().nowNanos() + writeMillis * 1_000_000), logged);
+            send(
+                    node,
+                    operation,
+                    writeRequest(
+                            key, operation, noForwarding, cluster.time().nowNanos() + writeTimeoutMillis * 1_000_000),
+                    logged);
         }
     }
 
     /** Starts a read with {@code r=all} to trigger read repair, and ignores the response. */
     void readAll(SimNode node, String key) {
-        if (cluster.moves() != null && cluster.moves().avoidsAll()) {
+        if (cluster.moves() != null && cluster.moves().avoidsQuorumAll()) {
             return;
         }
         client.call(
                 node,
                 new CoordinatorMessages.Read(Requests.read(key, QuorumLevel.ALL, client.deadline())),
-                answer -> {});
+                response -> {});
     }
 
-    /** Enables write ids and retries, as {@link SimClient#repeatingWrites} describes. */
-    RegisterClient repeatingWrites() {
-        client.repeatingWrites();
+    /** Enables write ids and retries, as {@link SimClient#enableRetries} describes. */
+    RegisterClient enableRetries() {
+        client.enableRetries();
         return this;
     }
 
     /** Sends one attempt of a write with extra options, such as its id. */
-    void attempt(SimNode node, String key, Asked asked, RequestOptions fields, boolean here, Consumer<Told> answered) {
-        WriteRequest request = write(key, asked, here, client.deadline());
-        send(node, asked, request.withOptions(request.options().and(fields)), answered);
+    void attempt(
+            SimNode node,
+            String key,
+            RegisterOperation operation,
+            RequestOptions extraOptions,
+            boolean noForwarding,
+            Consumer<RegisterResult> onResult) {
+        WriteRequest request = writeRequest(key, operation, noForwarding, client.deadline());
+        send(node, operation, request.withOptions(request.options().and(extraOptions)), onResult);
     }
 
-    private void send(SimNode node, Asked asked, WriteRequest request, Consumer<Told> answered) {
-        client.send(node, request, (last, answer) -> answered.accept(told(answer, done -> written(asked, done))));
+    private void send(
+            SimNode node, RegisterOperation operation, WriteRequest request, Consumer<RegisterResult> onResult) {
+        client.send(
+                node,
+                request,
+                (last, response) -> onResult.accept(toResult(response, done -> writeResult(operation, done))));
     }
 
-    private BusMessage<ReadAnswer> read(String key, Asked asked, boolean here) {
-        if (asked.verb() == Asked.Verb.GET) {
+    private BusMessage<ReadAnswer> readMessage(String key, RegisterOperation operation, boolean noForwarding) {
+        if (operation.verb() == RegisterOperation.Verb.GET) {
             return new CoordinatorMessages.Read(Requests.read(key, null, client.deadline()));
         }
-        return here
+        return noForwarding
                 ? new CoordinatorMessages.ForwardedRead(key, client.deadline())
                 : new CoordinatorMessages.Read(Requests.read(key, QuorumLevel.LINEARIZABLE, client.deadline()));
     }
 
-    private WriteRequest write(String key, Asked asked, boolean here, long deadlineNanos) {
-        Expiry lasting =
-                switch (asked.verb()) {
+    private WriteRequest writeRequest(
+            String key, RegisterOperation operation, boolean noForwarding, long deadlineNanos) {
+        Expiry defaultExpiry =
+                switch (operation.verb()) {
                     case PATCH -> Expiry.NEVER;
                     case KEEP -> Expiry.KEEP;
                     default -> null;
                 };
-        boolean adds = asked.verb() == Asked.Verb.ADD;
+        boolean isAdd = operation.verb() == RegisterOperation.Verb.ADD;
         RequestOptions options = RequestOptions.NONE
-                .with(RequestFields.ADD, adds ? Long.valueOf(asked.amount()) : null)
-                .with(RequestFields.MAX, adds ? Long.valueOf(asked.max()) : null)
-                .with(RequestFields.TAKE, asked.verb() == Asked.Verb.TAKE ? Boolean.TRUE : null)
-                .with(RequestFields.IF_NONE_MATCH, asked.ifAbsent() ? ETags.ANY : null)
-                .with(RequestFields.IF_MATCH, asked.ifMatch() == null ? null : new ETags(List.of(asked.ifMatch())))
-                .with(RequestFields.TTL, asked.ttlMillis() == 0 ? lasting : Expiry.after(asked.ttlMillis()));
-        Value value = asked.value() == null ? null : Value.text(asked.value());
-        return Requests.write(key, value, options, deadlineNanos, here);
+                .with(RequestFields.ADD, isAdd ? Long.valueOf(operation.amount()) : null)
+                .with(RequestFields.MAX, isAdd ? Long.valueOf(operation.max()) : null)
+                .with(RequestFields.TAKE, operation.verb() == RegisterOperation.Verb.TAKE ? Boolean.TRUE : null)
+                .with(RequestFields.IF_NONE_MATCH, operation.ifAbsent() ? ETags.ANY : null)
+                .with(
+                        RequestFields.IF_MATCH,
+                        operation.ifMatch() == null ? null : new ETags(List.of(operation.ifMatch())))
+                .with(
+                        RequestFields.TTL,
+                        operation.ttlMillis() == 0 ? defaultExpiry : Expiry.after(operation.ttlMillis()));
+        Value value = operation.value() == null ? null : Value.text(operation.value());
+        return Requests.write(key, value, options, deadlineNanos, noForwarding);
     }
 
-    private <A> Told told(Future<A> answer, Function<A, Told> meaning) {
-        if (answer == null) {
-            return Told.UNKNOWN;
+    private <A> RegisterResult toResult(Future<A> response, Function<A, RegisterResult> translate) {
+        if (response == null) {
+            return RegisterResult.UNKNOWN;
         }
-        return answer.succeeded() ? meaning.apply(answer.result()) : failed(answer.cause());
+        return response.succeeded() ? translate.apply(response.result()) : failureResult(response.cause());
     }
 
     /** A plain GET is linearizable only on a reserved key. On other keys it tells the checker nothing. */
-    private static Told shown(Asked asked, Versioned state) {
-        if (asked.verb() == Asked.Verb.GET && !state.isReserved()) {
-            return Told.NOTHING;
+    private static RegisterResult readResult(RegisterOperation operation, Versioned state) {
+        if (operation.verb() == RegisterOperation.Verb.GET && !state.isReserved()) {
+            return RegisterResult.NOTHING;
         }
         Sibling value = AnswerJson.onlyValue(state);
-        return value == null ? Told.ABSENT : Told.read(value.value().asText(), ETags.of(value));
+        return value == null
+                ? RegisterResult.ABSENT
+                : RegisterResult.read(value.value().asText(), ETags.of(value));
     }
 
-    private static Told written(Asked asked, WriteAnswer answer) {
-        Sibling value = AnswerJson.onlyValue(answer.versioned());
-        boolean takes = asked.verb() == Asked.Verb.TAKE;
-        Told told = Told.written(
-                value == null || takes ? null : ETags.of(value),
-                answer.timestamp(),
-                !answer.versioned().isReserved());
-        return takes || asked.verb() == Asked.Verb.ADD
-                ? told.showing(value.value().asText())
-                : told;
+    private static RegisterResult writeResult(RegisterOperation operation, WriteAnswer response) {
+        Sibling value = AnswerJson.onlyValue(response.versioned());
+        boolean isTake = operation.verb() == RegisterOperation.Verb.TAKE;
+        RegisterResult result = RegisterResult.written(
+                value == null || isTake ? null : ETags.of(value),
+                response.timestamp(),
+                !response.versioned().isReserved());
+        return isTake || operation.verb() == RegisterOperation.Verb.ADD
+                ? result.showing(value.value().asText())
+                : result;
     }
 
-    private Told failed(Throwable failure) {
-        Outcome outcome = client.foreseen(failure);
+    private RegisterResult failureResult(Throwable failure) {
+        Outcome outcome = client.recordFailure(failure);
         if (failure instanceof KvorumException known && known.code() == FailureCode.PRECONDITION_FAILED) {
-            return Told.conditionFailed((String) known.facts().get("etag"))
+            return RegisterResult.conditionFailed((String) known.facts().get("etag"))
                     .showing(Objects.toString(known.facts().get("value"), null));
         }
         if (ReplicaFailures.is(failure, FailureCode.NOT_FOUND)) {
-            return Told.ABSENT;
+            return RegisterResult.ABSENT;
         }
         if (ReplicaFailures.isReserved(failure)) {
-            cluster.broken(
+            cluster.reportViolation(
                     new Violation(Promise.NO_SURPRISE, "A client heard what only nodes tell each other: " + failure));
         }
-        return outcome == Outcome.NOT_APPLIED ? Told.NOTHING : Told.UNKNOWN;
+        return outcome == Outcome.NOT_APPLIED ? RegisterResult.NOTHING : RegisterResult.UNKNOWN;
     }
 }

@@ -2,18 +2,18 @@ package io.kvorum.sim.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.check.Asked;
-import io.kvorum.check.Told;
-import io.kvorum.check.Told.Outcome;
+import io.kvorum.check.RegisterOperation;
+import io.kvorum.check.RegisterResult;
+import io.kvorum.check.RegisterResult.Outcome;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.cluster.Tuning;
-import io.kvorum.sim.paxos.Script.Calls;
-import io.kvorum.sim.paxos.Script.Hold;
-import io.kvorum.sim.paxos.Script.Pending;
+import io.kvorum.sim.paxos.PaxosScript.Calls;
+import io.kvorum.sim.paxos.PaxosScript.Hold;
+import io.kvorum.sim.paxos.PaxosScript.Pending;
 import io.kvorum.version.Attributes;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Receipts;
@@ -35,9 +35,9 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class RetrySchedulesTest {
     private static final long WINDOW_MILLIS = 100;
-    private static final Tuning REPEATING = Tuning.NONE.asIfLarge();
+    private static final Tuning WITH_RETRIES = Tuning.NONE.asIfLarge();
 
-    private final Script script = new Script(REPEATING);
+    private final PaxosScript script = new PaxosScript(WITH_RETRIES);
     private final SimNode a = script.replica(0);
     private final SimNode b = script.replica(1);
     private final SimNode c = script.replica(2);
@@ -53,7 +53,7 @@ class RetrySchedulesTest {
                 RequestFields.ID, new WriteId(HybridTimestamp.ofMillis(script.nowMillis() + aheadMillis), client));
     }
 
-    private static RequestOptions first(RequestOptions id) {
+    private static RequestOptions firstAttempt(RequestOptions id) {
         return id.with(RequestFields.FIRST, true);
     }
 
@@ -64,252 +64,257 @@ class RetrySchedulesTest {
                 new Window(HybridTimestamp.ofMillis(now), HybridTimestamp.ofMillis(now + WINDOW_MILLIS)));
     }
 
-    private Told send(SimNode node, Asked asked, RequestOptions fields) {
-        return script.attempt(node, asked, fields).answer();
+    private RegisterResult send(SimNode node, RegisterOperation operation, RequestOptions options) {
+        return script.attempt(node, operation, options).awaitResult();
     }
 
-    private void assertEveryMajorityShows(String value) {
-        for (SimNode silent : List.of(a, b, c)) {
-            assertThat(script.readWithout(silent).value()).isEqualTo(value);
+    private void assertEveryMajorityReads(String value) {
+        for (SimNode excluded : List.of(a, b, c)) {
+            assertThat(script.readWithout(excluded).value()).isEqualTo(value);
         }
     }
 
     @Test
-    void repeats_get_the_original_answers_although_the_key_has_changed_since() {
-        Map<RequestOptions, Asked> calls = new LinkedHashMap<>();
-        List<Told> original = new ArrayList<>();
-        for (Asked asked : List.of(
-                Asked.TAKE,
-                Asked.create("5"),
-                Asked.create("6"),
-                Asked.add(1),
-                Asked.add(9, 7),
-                Asked.TAKE,
-                Asked.put("8"))) {
+    void retries_get_the_original_responses_although_the_key_has_changed_since() {
+        Map<RequestOptions, RegisterOperation> calls = new LinkedHashMap<>();
+        List<RegisterResult> original = new ArrayList<>();
+        for (RegisterOperation operation : List.of(
+                RegisterOperation.TAKE,
+                RegisterOperation.create("5"),
+                RegisterOperation.create("6"),
+                RegisterOperation.add(1),
+                RegisterOperation.add(9, 7),
+                RegisterOperation.TAKE,
+                RegisterOperation.put("8"))) {
             RequestOptions id = id("shop");
-            calls.put(id, asked);
-            original.add(send(x, asked, id));
+            calls.put(id, operation);
+            original.add(send(x, operation, id));
         }
-        script.call(x, Asked.add(100));
+        script.call(x, RegisterOperation.add(100));
 
-        List<Told> repeated = new ArrayList<>();
-        calls.forEach((id, asked) -> repeated.add(send(y, asked, id)));
+        List<RegisterResult> retried = new ArrayList<>();
+        calls.forEach((id, operation) -> retried.add(send(y, operation, id)));
 
-        assertThat(original).extracting(Told::value).containsExactly(null, null, null, "6", "6", "6", null);
-        assertThat(repeated).allMatch(Told::isDefinite).isEqualTo(original);
-        assertEveryMajorityShows("108");
+        assertThat(original).extracting(RegisterResult::value).containsExactly(null, null, null, "6", "6", "6", null);
+        assertThat(retried).allMatch(RegisterResult::isDefinite).isEqualTo(original);
+        assertEveryMajorityReads("108");
     }
 
     @Test
-    void twins_that_share_a_round_count_once() {
-        Hold writes = script.hold(Calls.WRITES, x, a, b, c);
-        script.begin(x, Asked.create("10"));
+    void duplicates_that_share_a_round_are_applied_once() {
+        Hold accepts = script.hold(Calls.ACCEPTS, x, a, b, c);
+        script.submit(x, RegisterOperation.create("10"));
         RequestOptions id = id("shop");
         List<Pending> adds = List.of(
-                script.attempt(x, Asked.add(1), id),
-                script.attempt(x, Asked.add(5), id("other")),
-                script.attempt(x, Asked.add(1), id));
+                script.attempt(x, RegisterOperation.add(1), id),
+                script.attempt(x, RegisterOperation.add(5), id("other")),
+                script.attempt(x, RegisterOperation.add(1), id));
 
-        writes.release();
+        accepts.release();
 
-        assertThat(adds).extracting(add -> add.answer().value()).containsExactly("11", "16", "11");
+        assertThat(adds).extracting(add -> add.awaitResult().value()).containsExactly("11", "16", "11");
     }
 
     @Test
-    void receipt_on_one_replica_is_not_told_before_a_majority_has_it() {
+    void receipt_on_one_replica_is_not_returned_before_a_majority_has_it() {
         RequestOptions id = id("shop");
-        script.hold(Calls.WRITES, x, b, c);
-        script.attempt(x, Asked.add(1), id);
-        Hold writes = script.hold(Calls.WRITES, y, a, b, c);
+        script.hold(Calls.ACCEPTS, x, b, c);
+        script.attempt(x, RegisterOperation.add(1), id);
+        Hold accepts = script.hold(Calls.ACCEPTS, y, a, b, c);
         script.hold(Calls.ALL, y, c);
 
-        Pending repeat = script.attempt(y, Asked.add(1), id);
-        assertThat(repeat.isAnswered()).isFalse();
-        writes.release();
+        Pending retry = script.attempt(y, RegisterOperation.add(1), id);
+        assertThat(retry.isDone()).isFalse();
+        accepts.release();
 
-        assertThat(repeat.answer().value()).isEqualTo("1");
-        assertEveryMajorityShows("1");
+        assertThat(retry.awaitResult().value()).isEqualTo("1");
+        assertEveryMajorityReads("1");
     }
 
     @Test
-    void add_whose_round_lost_is_applied_by_its_retry_and_one_that_stood_is_not() {
-        Hold lost = script.hold(Calls.WRITES, x, a, b, c);
-        Pending overtaken = script.attempt(x, Asked.add(1), first(id("shop")));
-        script.call(y, Asked.add(10));
+    void retry_applies_an_add_whose_round_lost_but_not_one_that_was_chosen() {
+        Hold lost = script.hold(Calls.ACCEPTS, x, a, b, c);
+        Pending preempted = script.attempt(x, RegisterOperation.add(1), firstAttempt(id("shop")));
+        script.call(y, RegisterOperation.add(10));
         lost.release();
-        assertThat(overtaken.answer().value()).isEqualTo("11");
+        assertThat(preempted.awaitResult().value()).isEqualTo("11");
 
-        Hold half = script.hold(Calls.WRITES, x, b, c);
-        Pending crossed = script.attempt(x, Asked.add(1), first(id("shop")));
+        Hold remainingAccepts = script.hold(Calls.ACCEPTS, x, b, c);
+        Pending partlyAccepted = script.attempt(x, RegisterOperation.add(1), firstAttempt(id("shop")));
         script.readWithout(c);
-        script.call(y, Asked.add(10));
-        half.release();
+        script.call(y, RegisterOperation.add(10));
+        remainingAccepts.release();
 
-        assertThat(crossed.answer().value()).isEqualTo("12");
-        assertEveryMajorityShows("22");
+        assertThat(partlyAccepted.awaitResult().value()).isEqualTo("12");
+        assertEveryMajorityReads("22");
     }
 
     @Test
-    void late_twin_of_a_refused_take_leaves_the_next_token() {
+    void late_duplicate_of_a_refused_take_does_not_take_the_next_token() {
         RequestOptions id = id("shop");
-        assertThat(send(x, Asked.TAKE, id)).isEqualTo(Told.ABSENT);
-        script.call(y, Asked.create("token"));
+        assertThat(send(x, RegisterOperation.TAKE, id)).isEqualTo(RegisterResult.ABSENT);
+        script.call(y, RegisterOperation.create("token"));
 
-        assertThat(send(y, Asked.TAKE, first(id))).isEqualTo(Told.ABSENT);
-        assertEveryMajorityShows("token");
+        assertThat(send(y, RegisterOperation.TAKE, firstAttempt(id))).isEqualTo(RegisterResult.ABSENT);
+        assertEveryMajorityReads("token");
     }
 
     @Test
     void first_attempt_is_refused_without_a_write() {
-        assertThat(send(x, Asked.TAKE, first(id("shop")))).isEqualTo(Told.ABSENT);
+        assertThat(send(x, RegisterOperation.TAKE, firstAttempt(id("shop")))).isEqualTo(RegisterResult.ABSENT);
 
-        assertThat(script.states()).containsExactly(Versioned.empty());
+        assertThat(script.distinctStates()).containsExactly(Versioned.empty());
     }
 
     @Test
     void late_attempt_changes_nothing_once_its_client_has_moved_on() {
         RequestOptions abandoned = id("shop");
-        script.pass(1);
+        script.advance(1);
         send(
                 x,
-                Asked.put("paid"),
+                RegisterOperation.put("paid"),
                 id("shop")
                         .with(
                                 RequestFields.DONE,
                                 abandoned.get(RequestFields.ID).birth()));
 
-        assertThat(send(y, Asked.put("pending"), abandoned)).isEqualTo(Told.UNKNOWN);
-        assertThat(send(y, Asked.put("pending"), first(abandoned))).isEqualTo(Told.NOTHING);
-        assertEveryMajorityShows("paid");
+        assertThat(send(y, RegisterOperation.put("pending"), abandoned)).isEqualTo(RegisterResult.UNKNOWN);
+        assertThat(send(y, RegisterOperation.put("pending"), firstAttempt(abandoned)))
+                .isEqualTo(RegisterResult.NOTHING);
+        assertEveryMajorityReads("paid");
     }
 
     @Test
-    void repeat_is_not_applied_again_after_the_receipts_were_stripped() {
+    void retry_is_not_applied_again_after_the_receipts_were_stripped() {
         RequestOptions id = id("shop", 8);
-        send(x, Asked.add(1), id);
+        send(x, RegisterOperation.add(1), id);
         for (SimNode replica : List.of(a, b, c)) {
-            script.copyLate(replica, Record.of(Script.KEY, Receipts.stripped(script.held(replica))));
+            script.deliverLateCopy(replica, Record.of(PaxosScript.KEY, Receipts.stripped(script.stateAt(replica))));
         }
 
-        assertThat(send(y, Asked.add(1), id)).isEqualTo(Told.UNKNOWN);
-        assertEveryMajorityShows("1");
+        assertThat(send(y, RegisterOperation.add(1), id)).isEqualTo(RegisterResult.UNKNOWN);
+        assertEveryMajorityReads("1");
     }
 
     @Test
-    void late_twin_does_not_take_a_lock_again_that_was_released_and_purged() {
+    void late_duplicate_does_not_reacquire_a_lock_that_was_released_and_purged() {
         RequestOptions id = id("shop");
-        script.call(x, Asked.remove(send(x, Asked.create("holder"), id).etag()));
-        script.until("the purge", () -> script.states().equals(List.of(Versioned.empty())));
+        script.call(
+                x,
+                RegisterOperation.remove(
+                        send(x, RegisterOperation.create("holder"), id).etag()));
+        script.await("the purge", () -> script.distinctStates().equals(List.of(Versioned.empty())));
 
-        assertThat(send(y, Asked.create("holder"), id)).isEqualTo(Told.UNKNOWN);
-        assertEveryMajorityShows(null);
+        assertThat(send(y, RegisterOperation.create("holder"), id)).isEqualTo(RegisterResult.UNKNOWN);
+        assertEveryMajorityReads(null);
     }
 
     @Test
     void bare_id_from_a_slow_clock_can_take_what_was_just_put() {
-        script.call(a, Asked.put("token"));
+        script.call(a, RegisterOperation.put("token"));
 
-        assertThat(send(x, Asked.TAKE, id("curl", -500)).value()).isEqualTo("token");
+        assertThat(send(x, RegisterOperation.TAKE, id("curl", -500)).value()).isEqualTo("token");
     }
 
     @Test
     void id_from_a_fast_clock_waits_for_its_time_or_is_refused() {
-        Told waited = send(x, Asked.add(1), id("curl", 500));
+        RegisterResult waited = send(x, RegisterOperation.add(1), id("curl", 500));
 
         assertThat(waited.timestamp().millis()).isLessThanOrEqualTo(script.nowMillis());
-        assertThat(send(x, Asked.add(1), id("curl", 1_500))).isEqualTo(Told.NOTHING);
+        assertThat(send(x, RegisterOperation.add(1), id("curl", 1_500))).isEqualTo(RegisterResult.NOTHING);
     }
 
     @Test
-    void woken_node_does_not_undo_the_delete_that_followed_a_repeated_put() {
+    void resumed_node_does_not_undo_the_delete_that_followed_a_retried_put() {
         RequestOptions id = id("shop");
         a.pause();
-        Pending stuck = script.attempt(a, Asked.put("pending"), first(windowFromNow(id)));
-        script.pass(WINDOW_MILLIS);
-        assertThat(send(b, Asked.put("pending"), windowFromNow(id)).isWritten()).isTrue();
-        assertThat(script.held(b).attributes()).isEqualTo(Attributes.NONE);
-        script.call(b, Asked.DELETE);
+        Pending stuck = script.attempt(a, RegisterOperation.put("pending"), firstAttempt(windowFromNow(id)));
+        script.advance(WINDOW_MILLIS);
+        assertThat(send(b, RegisterOperation.put("pending"), windowFromNow(id)).isWritten())
+                .isTrue();
+        assertThat(script.stateAt(b).attributes()).isEqualTo(Attributes.NONE);
+        script.call(b, RegisterOperation.DELETE);
 
         a.resume();
 
-        assertThat(stuck.answer()).isEqualTo(Told.NOTHING);
-        assertEveryMajorityShows(null);
+        assertThat(stuck.awaitResult()).isEqualTo(RegisterResult.NOTHING);
+        assertEveryMajorityReads(null);
     }
 
     @Test
-    void repeat_at_a_replica_that_missed_the_take_does_not_bring_the_value_back() {
+    void retry_at_a_replica_that_missed_the_take_does_not_resurrect_the_value() {
         RequestOptions id = id("shop");
-        send(a, Asked.put("token"), first(windowFromNow(id)));
+        send(a, RegisterOperation.put("token"), firstAttempt(windowFromNow(id)));
         script.hold(Calls.ALL, x, c);
-        assertThat(script.call(x, Asked.TAKE).value()).isEqualTo("token");
-        script.pass(WINDOW_MILLIS);
+        assertThat(script.call(x, RegisterOperation.TAKE).value()).isEqualTo("token");
+        script.advance(WINDOW_MILLIS);
 
-        assertThat(send(c, Asked.put("token"), windowFromNow(id))).isEqualTo(Told.UNKNOWN);
-        assertEveryMajorityShows(null);
+        assertThat(send(c, RegisterOperation.put("token"), windowFromNow(id))).isEqualTo(RegisterResult.UNKNOWN);
+        assertEveryMajorityReads(null);
     }
 
     @Test
-    void repeat_that_races_a_take_with_an_earlier_timestamp_does_not_bring_the_value_back() {
+    void retry_that_races_a_take_with_an_earlier_timestamp_does_not_resurrect_the_value() {
         RequestOptions id = id("shop");
-        send(a, Asked.put("token"), first(windowFromNow(id)));
-        script.pass(WINDOW_MILLIS);
+        send(a, RegisterOperation.put("token"), firstAttempt(windowFromNow(id)));
+        script.advance(WINDOW_MILLIS);
         script.hold(Calls.ALL, x, c);
-        Hold steps = script.hold(Calls.VOTES, x, a, b);
-        Pending take = script.attempt(x, Asked.TAKE, id("consumer"));
-        Hold copies = script.hold(Calls.COPIES, c, a, b);
-        Pending repeat = script.attempt(c, Asked.put("token"), windowFromNow(id));
+        Hold votes = script.hold(Calls.VOTES, x, a, b);
+        Pending take = script.attempt(x, RegisterOperation.TAKE, id("consumer"));
+        Hold copies = script.hold(Calls.REPLICATION, c, a, b);
+        Pending retry = script.attempt(c, RegisterOperation.put("token"), windowFromNow(id));
         copies.deliver();
 
-        steps.release();
-        assertThat(take.answer().value()).isEqualTo("token");
+        votes.release();
+        assertThat(take.awaitResult().value()).isEqualTo("token");
         copies.release();
 
-        assertThat(repeat.answer()).isEqualTo(Told.UNKNOWN);
-        assertEveryMajorityShows(null);
+        assertThat(retry.awaitResult()).isEqualTo(RegisterResult.UNKNOWN);
+        assertEveryMajorityReads(null);
     }
 
     @Test
-    void repeat_that_a_later_write_overtakes_succeeds_and_is_replaced() {
-        Hold copies = script.hold(Calls.COPIES, c, a, b);
-        Pending repeat = script.attempt(c, Asked.put("earlier"), windowFromNow(id("shop")));
-        Told later = script.call(a, Asked.put("later"));
+    void retry_that_a_later_write_overtakes_succeeds_and_is_replaced() {
+        Hold copies = script.hold(Calls.REPLICATION, c, a, b);
+        Pending retry = script.attempt(c, RegisterOperation.put("earlier"), windowFromNow(id("shop")));
+        RegisterResult later = script.call(a, RegisterOperation.put("later"));
 
         copies.release();
 
-        assertThat(repeat.answer().timestamp()).isLessThan(later.timestamp());
-        assertThat(repeat.answer().etag()).isNotEqualTo(later.etag());
-        assertEveryMajorityShows("later");
+        assertThat(retry.awaitResult().timestamp()).isLessThan(later.timestamp());
+        assertThat(retry.awaitResult().etag()).isNotEqualTo(later.etag());
+        assertEveryMajorityReads("later");
     }
 
     @Test
-    void repeat_reaches_a_majority_even_if_it_asks_for_one_replica() {
-        Hold copies = script.hold(Calls.COPIES, c, a, b);
-        Pending repeat =
-                script.attempt(c, Asked.put("v"), windowFromNow(id("shop")).with(RequestFields.W, QuorumLevel.ONE));
+    void retry_reaches_a_majority_even_if_it_asks_for_one_replica() {
+        Hold copies = script.hold(Calls.REPLICATION, c, a, b);
+        Pending retry = script.attempt(
+                c, RegisterOperation.put("v"), windowFromNow(id("shop")).with(RequestFields.W, QuorumLevel.ONE));
 
         copies.deliver();
-        assertThat(repeat.isAnswered()).isFalse();
+        assertThat(retry.isDone()).isFalse();
         copies.release();
 
-        assertThat(repeat.answer().isWritten()).isTrue();
+        assertThat(retry.awaitResult().isWritten()).isTrue();
     }
 
     @Test
-    void forwarding_node_repeats_writes_without_an_id_past_a_frozen_home() {
+    void forwarding_node_retries_writes_without_an_id_elsewhere_when_the_home_is_frozen() {
         a.pause();
-        Pending put = script.beginAsClient(x, Asked.put("10"), SimSettings.TIMEOUT_MILLIS);
-        script.pass(250);
-        assertThat(put.isAnswered()).isTrue();
-        Pending add = script.beginAsClient(y, Asked.add(1), SimSettings.TIMEOUT_MILLIS);
-        script.pass(250);
-        assertThat(add.isAnswered()).isTrue();
+        Pending put = script.submitAsClient(x, RegisterOperation.put("10"), SimSettings.TIMEOUT_MILLIS);
+        script.advance(250);
+        assertThat(put.isDone()).isTrue();
+        Pending add = script.submitAsClient(y, RegisterOperation.add(1), SimSettings.TIMEOUT_MILLIS);
+        script.advance(250);
+        assertThat(add.isDone()).isTrue();
 
         a.resume();
-        script.pass(SimSettings.TIMEOUT_MILLIS);
+        script.advance(SimSettings.TIMEOUT_MILLIS);
 
-        assertThat(List.of(put.answer(), add.answer()))
-                .extracting(Told::outcome)
+        assertThat(List.of(put.awaitResult(), add.awaitResult()))
+                .extracting(RegisterResult::outcome)
                 .containsOnly(Outcome.WRITTEN);
-        assertEveryMajorityShows("11");
+        assertEveryMajorityReads("11");
     }
 }

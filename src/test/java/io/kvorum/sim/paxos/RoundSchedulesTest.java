@@ -2,15 +2,15 @@ package io.kvorum.sim.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.check.Asked;
-import io.kvorum.check.Told;
+import io.kvorum.check.RegisterOperation;
+import io.kvorum.check.RegisterResult;
 import io.kvorum.request.ETags;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
-import io.kvorum.sim.faults.FaultPlayer;
-import io.kvorum.sim.paxos.Script.Calls;
-import io.kvorum.sim.paxos.Script.Hold;
-import io.kvorum.sim.paxos.Script.Pending;
+import io.kvorum.sim.faults.FaultInjector;
+import io.kvorum.sim.paxos.PaxosScript.Calls;
+import io.kvorum.sim.paxos.PaxosScript.Hold;
+import io.kvorum.sim.paxos.PaxosScript.Pending;
 import io.kvorum.version.Attributes;
 import io.kvorum.version.Dot;
 import io.kvorum.version.Sibling;
@@ -32,7 +32,7 @@ class RoundSchedulesTest {
     /** How long a key without a value is kept if only Paxos rounds have touched it. */
     static final long UNUSED_MILLIS = SimSettings.TIMEOUT_MILLIS + 2 * SimSettings.MAX_SKEW_MILLIS;
 
-    private Script script;
+    private PaxosScript script;
     private SimNode a;
     private SimNode b;
     private SimNode c;
@@ -41,7 +41,7 @@ class RoundSchedulesTest {
 
     @BeforeEach
     void startCluster() {
-        script = new Script();
+        script = new PaxosScript();
         a = script.replica(0);
         b = script.replica(1);
         c = script.replica(2);
@@ -50,229 +50,235 @@ class RoundSchedulesTest {
     }
 
     /** A create that has its promises, and whose accepts are held. */
-    private record Creator(Pending request, Hold writes) {
-        Told finish() {
-            writes.release();
-            return request.answer();
+    private record PreparedCreate(Pending request, Hold accepts) {
+        RegisterResult finish() {
+            accepts.release();
+            return request.awaitResult();
         }
     }
 
-    private Creator createHeldAt(SimNode coordinator, String value, SimNode... replicas) {
-        Hold writes = script.hold(Calls.WRITES, coordinator, replicas);
-        return new Creator(script.begin(coordinator, Asked.create(value)), writes);
+    private PreparedCreate createHeldAt(SimNode coordinator, String value, SimNode... replicas) {
+        Hold accepts = script.hold(Calls.ACCEPTS, coordinator, replicas);
+        return new PreparedCreate(script.submit(coordinator, RegisterOperation.create(value)), accepts);
     }
 
-    private Creator halfTakenByA() {
-        Creator creator = createHeldAt(x, "x", b, c);
-        assertThat(script.held(a).values()).hasSize(1);
-        assertThat(script.held(b).values()).isEmpty();
-        return creator;
+    private PreparedCreate createAcceptedOnlyByA() {
+        PreparedCreate create = createHeldAt(x, "x", b, c);
+        assertThat(script.stateAt(a).values()).hasSize(1);
+        assertThat(script.stateAt(b).values()).isEmpty();
+        return create;
     }
 
-    private void assertStands(String value) {
-        for (SimNode silent : List.of(a, b, c)) {
-            assertThat(script.readWithout(silent).value()).isEqualTo(value);
+    private void assertEveryMajorityReads(String value) {
+        for (SimNode excluded : List.of(a, b, c)) {
+            assertThat(script.readWithout(excluded).value()).isEqualTo(value);
         }
     }
 
-    private void assertOneWinner(Told ofX, Told ofY) {
-        assertThat(List.of(ofX, ofY)).filteredOn(Told::isWritten).hasSize(1);
-        assertStands(ofX.isWritten() ? "x" : "y");
+    private void assertOneWinner(RegisterResult ofX, RegisterResult ofY) {
+        assertThat(List.of(ofX, ofY)).filteredOn(RegisterResult::isWritten).hasSize(1);
+        assertEveryMajorityReads(ofX.isWritten() ? "x" : "y");
     }
 
     @Test
     void write_on_one_replica_stays_once_a_condition_has_failed_on_it() {
-        halfTakenByA();
+        createAcceptedOnlyByA();
         x.kill();
         script.hold(Calls.ALL, y, c);
 
-        Told told = script.call(y, Asked.create("y"));
+        RegisterResult result = script.call(y, RegisterOperation.create("y"));
 
-        assertThat(told).isEqualTo(Told.conditionFailed(ETags.of(script.held(a).last())));
-        assertStands("x");
+        assertThat(result)
+                .isEqualTo(RegisterResult.conditionFailed(
+                        ETags.of(script.stateAt(a).last())));
+        assertEveryMajorityReads("x");
     }
 
     @Test
-    void coordinator_that_dies_after_its_promises_holds_nobody_up() {
-        Creator dead = createHeldAt(x, "x", a, b, c);
+    void coordinator_that_crashes_after_preparing_blocks_nobody() {
+        PreparedCreate dead = createHeldAt(x, "x", a, b, c);
         x.kill();
 
-        Told told = script.call(y, Asked.create("y"));
+        RegisterResult result = script.call(y, RegisterOperation.create("y"));
 
-        assertOneWinner(dead.finish(), told);
+        assertOneWinner(dead.finish(), result);
     }
 
     @Test
-    void write_whose_coordinator_dies_after_one_yes_stays_away_once_a_read_has_missed_it() {
-        Creator dead = halfTakenByA();
+    void write_whose_coordinator_crashes_after_one_accept_never_appears_once_a_read_has_missed_it() {
+        PreparedCreate dead = createAcceptedOnlyByA();
         x.kill();
 
-        assertThat(script.readWithout(a)).isEqualTo(Told.ABSENT);
+        assertThat(script.readWithout(a)).isEqualTo(RegisterResult.ABSENT);
 
         dead.finish();
-        assertStands(null);
+        assertEveryMajorityReads(null);
     }
 
     @Test
-    void one_of_two_coordinators_that_refuse_each_other_wins() {
-        Creator first = createHeldAt(x, "x", a, b, c);
-        Creator second = createHeldAt(y, "y", a, b, c);
-        for (Creator refused : List.of(first, second, first, second)) {
-            refused.writes().deliver();
-            script.until(
-                    "the next round has its promises", () -> !refused.writes().isEmpty());
-            assertThat(script.states()).allMatch(state -> state.siblings().isEmpty());
+    void one_of_two_dueling_proposers_wins() {
+        PreparedCreate first = createHeldAt(x, "x", a, b, c);
+        PreparedCreate second = createHeldAt(y, "y", a, b, c);
+        for (PreparedCreate refused : List.of(first, second, first, second)) {
+            refused.accepts().deliver();
+            script.await(
+                    "the next round has its promises", () -> !refused.accepts().isEmpty());
+            assertThat(script.distinctStates())
+                    .allMatch(state -> state.siblings().isEmpty());
         }
 
         assertOneWinner(first.finish(), second.finish());
     }
 
     @Test
-    void half_taken_write_that_a_read_completed_is_acknowledged_by_its_retry() {
-        Creator creator = halfTakenByA();
-        Told seen = script.readWithout(c);
+    void partly_accepted_write_that_a_read_completed_is_acknowledged_by_its_retry() {
+        PreparedCreate create = createAcceptedOnlyByA();
+        RegisterResult seen = script.readWithout(c);
 
-        Told told = creator.finish();
+        RegisterResult result = create.finish();
 
-        assertThat(told.isWritten()).isTrue();
-        assertThat(told.etag()).isEqualTo(seen.etag());
+        assertThat(result.isWritten()).isTrue();
+        assertThat(result.etag()).isEqualTo(seen.etag());
     }
 
     @Test
-    void half_taken_write_that_stood_and_was_deleted_is_not_done_again() {
-        Creator creator = halfTakenByA();
-        Told seen = script.readWithout(c);
-        assertThat(script.call(y, Asked.remove(seen.etag())).isWritten()).isTrue();
+    void partly_accepted_write_that_was_chosen_and_deleted_is_not_applied_again() {
+        PreparedCreate create = createAcceptedOnlyByA();
+        RegisterResult seen = script.readWithout(c);
+        assertThat(script.call(y, RegisterOperation.remove(seen.etag())).isWritten())
+                .isTrue();
 
-        assertThat(creator.finish()).isEqualTo(Told.UNKNOWN);
-        assertStands(null);
+        assertThat(create.finish()).isEqualTo(RegisterResult.UNKNOWN);
+        assertEveryMajorityReads(null);
     }
 
     @Test
-    void half_taken_write_that_never_stood_is_not_acknowledged_although_its_dot_is_covered() {
-        Creator creator = halfTakenByA();
-        Dot dot = script.held(a).last().dot();
+    void partly_accepted_write_that_was_never_chosen_is_not_acknowledged_although_its_dot_is_covered() {
+        PreparedCreate create = createAcceptedOnlyByA();
+        Dot dot = script.stateAt(a).last().dot();
         Hold late = script.hold(Calls.ALL, y, a);
-        Told other = script.call(y, Asked.create("y"));
+        RegisterResult other = script.call(y, RegisterOperation.create("y"));
         late.release();
-        assertThat(script.held(a).context().covers(dot)).isTrue();
+        assertThat(script.stateAt(a).context().covers(dot)).isTrue();
         script.hold(Calls.ALL, x, c);
 
-        assertOneWinner(creator.finish(), other);
+        assertOneWinner(create.finish(), other);
     }
 
     @Test
-    void one_dot_with_two_timestamps_is_not_told_before_a_round_has_written_it() {
-        halfTakenByA();
+    void value_accepted_under_two_ballots_is_not_returned_before_a_round_has_written_it() {
+        createAcceptedOnlyByA();
         script.hold(Calls.ALL, y, a);
         createHeldAt(y, "y", b);
         script.hold(Calls.ALL, b, c);
         createHeldAt(b, "b", a);
-        assertThat(script.held(b).last().dot()).isEqualTo(script.held(a).last().dot());
-        assertThat(script.held(c).maxTimestamp())
-                .isStrictlyBetween(script.held(a).maxTimestamp(), script.held(b).maxTimestamp());
+        assertThat(script.stateAt(b).last().dot())
+                .isEqualTo(script.stateAt(a).last().dot());
+        assertThat(script.stateAt(c).maxTimestamp())
+                .isStrictlyBetween(
+                        script.stateAt(a).maxTimestamp(), script.stateAt(b).maxTimestamp());
 
         assertThat(script.readWithout(c).value()).isEqualTo("x");
         assertThat(script.readWithout(b).value()).isEqualTo("x");
     }
 
     @Test
-    void record_that_is_handed_over_under_a_later_promise_is_kept_but_not_told_without_a_round() {
-        halfTakenByA();
+    void record_transferred_under_a_later_promise_is_kept_but_not_returned_without_a_round() {
+        createAcceptedOnlyByA();
         script.hold(Calls.ALL, y, a);
-        Creator later = createHeldAt(y, "y", b, c);
+        PreparedCreate later = createHeldAt(y, "y", b, c);
 
-        script.handOver(a, b);
+        script.transfer(a, b);
 
-        assertThat(script.held(b).last()).isEqualTo(script.held(a).last());
-        Told seen = script.readWithout(c);
-        assertThat(later.finish()).isEqualTo(Told.conditionFailed(seen.etag()));
-        assertStands("x");
+        assertThat(script.stateAt(b).last()).isEqualTo(script.stateAt(a).last());
+        RegisterResult seen = script.readWithout(c);
+        assertThat(later.finish()).isEqualTo(RegisterResult.conditionFailed(seen.etag()));
+        assertEveryMajorityReads("x");
     }
 
     /**
      * Prepares a create on b and c, which are still empty, one step after node a has stored a plain write. That write
      * has no attributes, like those of older releases.
      *
-     * @param millisLater the ballot's offset from the plain write's timestamp: -1, 0 or 1
+     * @param ballotOffsetMillis the ballot's offset from the plain write's timestamp: -1, 0 or 1
      */
-    private Creator reserveBesidePlainWrite(int millisLater) {
-        x.clock().skew(millisLater - Script.MOVE_MILLIS);
+    private PreparedCreate prepareDuringPlainWrite(int ballotOffsetMillis) {
+        x.clock().setOffset(ballotOffsetMillis - PaxosScript.STEP_MILLIS);
         script.hold(Calls.ALL, x, a);
-        Creator creator = createHeldAt(x, "x", b, c);
-        Sibling plain = script.held(a).last();
+        PreparedCreate create = createHeldAt(x, "x", b, c);
+        Sibling plain = script.stateAt(a).last();
         assertThat(plain.attributes()).isEqualTo(Attributes.NONE);
-        assertThat(Integer.signum(script.held(b).promised().compareTo(plain.timestamp())))
-                .isEqualTo(millisLater);
-        return creator;
+        assertThat(Integer.signum(script.stateAt(b).promised().compareTo(plain.timestamp())))
+                .isEqualTo(ballotOffsetMillis);
+        return create;
     }
 
-    @ParameterizedTest(name = "plain_write_between_the_two_steps_is_not_replaced_unseen({0})")
+    @ParameterizedTest(name = "plain_write_between_prepare_and_accept_is_not_silently_overwritten({0})")
     @ValueSource(ints = {-1, 0, 1})
-    void plain_write_between_the_two_steps_is_not_replaced_unseen(int roundLater) {
-        Hold copies = script.hold(Calls.COPIES, a, b, c);
-        Pending plain = script.begin(a, Asked.put("plain"));
-        Creator creator = reserveBesidePlainWrite(roundLater);
+    void plain_write_between_prepare_and_accept_is_not_silently_overwritten(int ballotOffsetMillis) {
+        Hold copies = script.hold(Calls.REPLICATION, a, b, c);
+        Pending plain = script.submit(a, RegisterOperation.put("plain"));
+        PreparedCreate create = prepareDuringPlainWrite(ballotOffsetMillis);
 
         copies.release();
 
-        assertThat(plain.answer().isWritten()).isTrue();
-        assertThat(creator.finish())
-                .isEqualTo(Told.conditionFailed(plain.answer().etag()));
-        assertStands("plain");
+        assertThat(plain.awaitResult().isWritten()).isTrue();
+        assertThat(create.finish())
+                .isEqualTo(RegisterResult.conditionFailed(plain.awaitResult().etag()));
+        assertEveryMajorityReads("plain");
     }
 
-    @ParameterizedTest(name = "copy_that_is_not_later_than_the_promise_gets_no_second_holder({0})")
+    @ParameterizedTest(name = "plain_write_that_is_not_later_than_the_promise_is_not_replicated({0})")
     @ValueSource(ints = {0, 1})
-    void copy_that_is_not_later_than_the_promise_gets_no_second_holder(int roundLater) {
-        Hold copy = script.hold(Calls.COPIES, a, b);
-        script.hold(Calls.COPIES, a, c);
-        script.begin(a, Asked.put("plain"));
-        Creator creator = reserveBesidePlainWrite(roundLater);
+    void plain_write_that_is_not_later_than_the_promise_is_not_replicated(int ballotOffsetMillis) {
+        Hold copy = script.hold(Calls.REPLICATION, a, b);
+        script.hold(Calls.REPLICATION, a, c);
+        script.submit(a, RegisterOperation.put("plain"));
+        PreparedCreate create = prepareDuringPlainWrite(ballotOffsetMillis);
 
         copy.release();
 
-        assertThat(script.held(b).siblings()).isEmpty();
-        Told seen = script.readWithout(c);
-        assertThat(creator.finish()).isEqualTo(Told.conditionFailed(seen.etag()));
-        assertStands("plain");
+        assertThat(script.stateAt(b).siblings()).isEmpty();
+        RegisterResult seen = script.readWithout(c);
+        assertThat(create.finish()).isEqualTo(RegisterResult.conditionFailed(seen.etag()));
+        assertEveryMajorityReads("plain");
     }
 
     @Test
-    void replicas_that_differ_in_a_timestamp_alone_come_together_without_reads() {
-        script.call(y, Asked.create("y"));
+    void replicas_that_differ_only_in_a_timestamp_converge_without_reads() {
+        script.call(y, RegisterOperation.create("y"));
         createHeldAt(x, "x", c);
-        assertThat(script.held(c).promised()).isEqualTo(script.held(a).promised());
+        assertThat(script.stateAt(c).promised()).isEqualTo(script.stateAt(a).promised());
 
-        assertComparisonMends();
+        assertAntiEntropyConverges();
     }
 
     @Test
-    void replicas_that_differ_in_a_promise_alone_come_together_without_reads() {
-        script.call(y, Asked.create("y"));
+    void replicas_that_differ_only_in_a_promise_converge_without_reads() {
+        script.call(y, RegisterOperation.create("y"));
         script.hold(Calls.ALL, x, a, b);
-        script.begin(x, Asked.create("x"));
-        assertThat(script.held(c).last()).isEqualTo(script.held(a).last());
+        script.submit(x, RegisterOperation.create("x"));
+        assertThat(script.stateAt(c).last()).isEqualTo(script.stateAt(a).last());
 
-        assertComparisonMends();
+        assertAntiEntropyConverges();
     }
 
     /** Waits for anti-entropy, which first runs ten seconds after startup. */
-    private void assertComparisonMends() {
+    private void assertAntiEntropyConverges() {
         x.kill();
-        assertThat(script.states()).hasSize(2);
-        script.until("the replicas are alike", () -> script.states().size() == 1);
-        assertStands("y");
+        assertThat(script.distinctStates()).hasSize(2);
+        script.await("the replicas are alike", () -> script.distinctStates().size() == 1);
+        assertEveryMajorityReads("y");
     }
 
-    @ParameterizedTest(name = "crash_takes_back_no_promise_that_was_answered({0})")
+    @ParameterizedTest(name = "acknowledged_promise_survives_a_crash({0})")
     @ValueSource(booleans = {false, true})
-    void crash_takes_back_no_promise_that_was_answered(boolean diskHangs) {
+    void acknowledged_promise_survives_a_crash(boolean diskHangs) {
         script.hold(Calls.ALL, x, c);
         script.hold(Calls.ALL, y, a);
-        Creator first = createHeldAt(x, "x", a, b);
-        b.slowDisk(diskHangs ? FaultPlayer.RECOVERS_WITHIN : 0);
-        Creator second = createHeldAt(y, "y", b, c);
+        PreparedCreate first = createHeldAt(x, "x", a, b);
+        b.slowDisk(diskHangs ? FaultInjector.RECOVERY_TIMEOUT_NANOS : 0);
+        PreparedCreate second = createHeldAt(y, "y", b, c);
 
         b.losePower();
         b.slowDisk(0);
@@ -282,16 +288,16 @@ class RoundSchedulesTest {
     }
 
     @Test
-    void disk_that_is_lost_between_the_first_yes_and_the_second_makes_no_second_winner() {
-        Creator first = halfTakenByA();
+    void disk_loss_between_two_accepts_does_not_allow_a_second_winner() {
+        PreparedCreate first = createAcceptedOnlyByA();
         a.kill();
         a.wipe();
         script.start(a);
-        script.until("the new disk votes", a::votes);
+        script.await("the new disk votes", a::canVote);
         script.hold(Calls.ALL, y, b);
-        Pending second = script.begin(y, Asked.create("y"));
+        Pending second = script.submit(y, RegisterOperation.create("y"));
 
-        assertOneWinner(first.finish(), second.answer());
+        assertOneWinner(first.finish(), second.awaitResult());
     }
 
     /** Leaves a promise on all replicas, but no accepted value. */
@@ -302,60 +308,61 @@ class RoundSchedulesTest {
 
     @ParameterizedTest(name = "purge_counts_the_age_of_a_key_from_its_last_promise({0})")
     @ValueSource(booleans = {false, true})
-    void purge_counts_the_age_of_a_key_from_its_last_promise(boolean besideTombstone) {
-        if (besideTombstone) {
-            script.call(a, Asked.DELETE);
+    void purge_counts_the_age_of_a_key_from_its_last_promise(boolean hasTombstone) {
+        if (hasTombstone) {
+            script.call(a, RegisterOperation.DELETE);
         }
-        script.pass(KEEP_MILLIS / 2);
+        script.advance(KEEP_MILLIS / 2);
         abandonRound(x);
 
-        script.pass((besideTombstone ? KEEP_MILLIS : UNUSED_MILLIS) - 1_000);
+        script.advance((hasTombstone ? KEEP_MILLIS : UNUSED_MILLIS) - 1_000);
 
-        assertThat(script.states()).singleElement().matches(Versioned::isReserved);
-        script.until("the promise is gone", () -> script.states().equals(List.of(Versioned.empty())));
+        assertThat(script.distinctStates()).singleElement().matches(Versioned::isReserved);
+        script.await("the promise is gone", () -> script.distinctStates().equals(List.of(Versioned.empty())));
     }
 
-    @ParameterizedTest(name = "purge_between_the_two_steps_leaves_the_new_promise({0})")
+    @ParameterizedTest(name = "purge_between_prepare_and_accept_keeps_the_new_promise({0})")
     @ValueSource(booleans = {false, true})
-    void purge_between_the_two_steps_leaves_the_new_promise(boolean ofTombstone) {
+    void purge_between_prepare_and_accept_keeps_the_new_promise(boolean ofTombstone) {
         if (ofTombstone) {
-            script.call(a, Asked.DELETE);
+            script.call(a, RegisterOperation.DELETE);
         } else {
             abandonRound(y);
         }
         Hold removals = script.holdEverywhere(ofTombstone ? Calls.REMOVALS : Calls.RESERVED_REMOVALS);
-        script.until("all members agree to the purge", () -> !removals.isEmpty());
-        Creator creator = createHeldAt(x, "x", a, b, c);
+        script.await("all members agree to the purge", () -> !removals.isEmpty());
+        PreparedCreate create = createHeldAt(x, "x", a, b, c);
 
         removals.release();
 
-        assertThat(script.states()).allMatch(Versioned::isReserved);
-        assertThat(script.call(a, Asked.put("plain")).isWritten()).isTrue();
-        assertThat(creator.finish().isWritten()).isFalse();
-        assertStands("plain");
+        assertThat(script.distinctStates()).allMatch(Versioned::isReserved);
+        assertThat(script.call(a, RegisterOperation.put("plain")).isWritten()).isTrue();
+        assertThat(create.finish().isWritten()).isFalse();
+        assertEveryMajorityReads("plain");
     }
 
     @Test
-    void value_that_has_ended_by_one_clock_does_not_come_back_by_slower_ones() {
-        script.call(x, Asked.create("x").lasting(3_000));
-        a.clock().skew(4_000);
+    void value_that_has_expired_by_one_clock_is_not_resurrected_by_slower_clocks() {
+        script.call(x, RegisterOperation.create("x").lasting(3_000));
+        a.clock().setOffset(4_000);
         assertThat(script.readWithout(a).value()).isEqualTo("x");
 
-        assertThat(script.readWithout(c)).isEqualTo(Told.ABSENT);
+        assertThat(script.readWithout(c)).isEqualTo(RegisterResult.ABSENT);
 
-        assertStands(null);
+        assertEveryMajorityReads(null);
     }
 
     @Test
-    void writes_follow_each_other_through_clocks_that_are_apart_by_all_that_is_allowed() {
-        x.clock().skew(SimSettings.MAX_SKEW_MILLIS);
-        a.clock().skew(SimSettings.MAX_SKEW_MILLIS);
-        Told last = script.call(x, Asked.create("first"));
+    void writes_stay_ordered_at_the_maximum_clock_skew() {
+        x.clock().setOffset(SimSettings.MAX_SKEW_MILLIS);
+        a.clock().setOffset(SimSettings.MAX_SKEW_MILLIS);
+        RegisterResult last = script.call(x, RegisterOperation.create("first"));
 
         for (SimNode node : List.of(y, a, b, x, c)) {
-            Told next = script.call(node, node == c ? Asked.put(node.id()) : Asked.after(last, node.id()));
+            RegisterResult next = script.call(
+                    node, node == c ? RegisterOperation.put(node.id()) : RegisterOperation.after(last, node.id()));
             assertThat(next.timestamp()).as("%s", next).isGreaterThan(last.timestamp());
-            assertStands(node.id());
+            assertEveryMajorityReads(node.id());
             last = next;
         }
     }

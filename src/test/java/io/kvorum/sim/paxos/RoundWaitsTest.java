@@ -18,15 +18,16 @@ import org.junit.jupiter.api.Test;
 class RoundWaitsTest {
     private static final long SLOW_NANOS = 100_000_000;
 
-    private final Script script = new Script();
+    private final PaxosScript script = new PaxosScript();
 
     private Waits.Longest add(SimNode node) {
         Waits.Longest waits = new Waits.Longest(node.clock());
         RequestOptions options = RequestOptions.NONE.with(RequestFields.ADD, 1L);
-        WriteRequest add =
-                WriteRequest.patch(Script.KEY, options, node.clock().nanoTime() + 50 * SLOW_NANOS).asForwarded();
-        node.process().request(new Write(add.ofCaller(Abandonment.NEVER, waits.next())), 5_000);
-        script.pass(20);
+        WriteRequest add = WriteRequest.patch(
+                        PaxosScript.KEY, options, node.clock().nanoTime() + 50 * SLOW_NANOS)
+                .asForwarded();
+        node.process().request(new Write(add.withCaller(Abandonment.NEVER, waits.next())), 5_000);
+        script.advance(20);
         return waits;
     }
 
@@ -36,7 +37,7 @@ class RoundWaitsTest {
         script.replica(2).slowDisk(SLOW_NANOS);
         Waits.Longest first = add(script.replica(0));
         Waits.Longest second = add(script.replica(0));
-        script.pass(3_000);
+        script.advance(3_000);
 
         assertThat(first.nanos(Cause.PEER)).isGreaterThan(5 * (first.nanos(Cause.DISK) + first.nanos(Cause.KEY)));
         assertThat(second.nanos(Cause.KEY)).isGreaterThan(first.nanos(Cause.PEER) / 2);

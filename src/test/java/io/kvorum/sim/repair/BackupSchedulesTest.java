@@ -55,7 +55,8 @@ class BackupSchedulesTest {
                     deadline,
                     null,
                     known);
-            byte[] page = BackupPageJson.response(script.must(1, new CoordinatorMessages.ListKeys(list)), known);
+            byte[] page =
+                    BackupPageJson.response(script.requestOrFail(1, new CoordinatorMessages.ListKeys(list)), known);
             return () -> page;
         }
 
@@ -66,13 +67,13 @@ class BackupSchedulesTest {
     }
 
     private void restartAll() {
-        script.kill(1, 2, 3);
+        script.crash(1, 2, 3);
         script.start(1, 2, 3);
         script.awaitMembers(1, 2, 3);
     }
 
     private void plant(String key, String value, int... holders) {
-        script.plant(key, value, holders);
+        script.injectWrite(key, value, holders);
         expected.put(key, value);
     }
 

@@ -30,21 +30,21 @@ class CompactionLagSchedulesTest {
         script.cluster()
                 .tune(new Tuning(BusyThresholds.DEFAULT, 0, Tuning.AMPLE_MEMORY, 100, ScanLimits.DEFAULT).asIfLarge());
         for (int number = 1; number <= 3; number++) {
-            script.kill(number);
+            script.crash(number);
             script.start(number);
         }
         script.awaitMembers(1, 2, 3);
-        KEYS.forEach(key -> script.plant(key, "v", 1, 2, 3));
+        KEYS.forEach(key -> script.injectWrite(key, "v", 1, 2, 3));
         script.drop(REPAIRS + "|.* transfer");
-        script.kill(3);
+        script.crash(3);
         script.node(3).wipe();
         script.start(3);
         script.node(3).process().setLagging(true);
         script.drop(REPAIRS);
-        script.until("the first page", () -> keys() > 0);
+        script.await("the first page", () -> rebuiltKeyCount() > 0);
     }
 
-    private long keys() {
+    private long rebuiltKeyCount() {
         return KEYS.stream()
                 .filter(key -> !script.holders(key, "v", 3).isEmpty())
                 .count();
@@ -54,23 +54,23 @@ class CompactionLagSchedulesTest {
         for (int i = 0; i < seconds; i++) {
             assertThat(script.client().put(1 + i % 3, prefix + i, "w", TO_ALL)).isEqualTo("written");
             assertThat(script.holders(prefix + i, "w", 3)).containsExactly(3);
-            script.pass(1_000);
+            script.advance(1_000);
         }
     }
 
     @Test
-    void rebuild_is_delayed_and_then_refused_while_clients_write_and_brings_all_keys_afterwards() {
+    void rebuild_pauses_during_compaction_lag_without_blocking_writes_and_then_completes() {
         beginRebuildWithLag();
 
         writeEachSecond("delayed", 4);
-        long first = keys();
+        long first = rebuiltKeyCount();
         assertThat(first).as("a page of two slices").isBetween(1L, 2L * Tuning.PAGE_RECORDS);
         writeEachSecond("refused", 20);
-        assertThat(keys()).isEqualTo(first);
+        assertThat(rebuiltKeyCount()).isEqualTo(first);
 
         script.node(3).process().setLagging(false);
         script.awaitMembers(1, 2, 3);
 
-        assertThat(keys()).isEqualTo(KEYS.size());
+        assertThat(rebuiltKeyCount()).isEqualTo(KEYS.size());
     }
 }

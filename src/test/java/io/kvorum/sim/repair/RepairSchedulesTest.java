@@ -31,23 +31,23 @@ class RepairSchedulesTest {
             .mapToObj(i -> "key" + i)
             .toList();
     /** Exceeds the peer timeout. */
-    private static final long CUT_MILLIS = 700;
+    private static final long HOLD_MILLIS = 700;
 
     private MoveScript script;
 
-    private void found(int nodes) {
-        found(MoveScript.of(nodes), nodes);
+    private void bootstrap(int nodes) {
+        bootstrap(MoveScript.of(nodes), nodes);
     }
 
     /** Below level 7, each source of a transfer sends all its records. */
-    private void foundWithoutOffers(int nodes) {
-        found(MoveScript.atLevel(6, nodes), nodes);
+    private void bootstrapWithoutOffers(int nodes) {
+        bootstrap(MoveScript.atLevel(6, nodes), nodes);
     }
 
-    private void found(MoveScript founded, int nodes) {
+    private void bootstrap(MoveScript founded, int nodes) {
         script = founded;
         for (int number = 1; number <= nodes; number++) {
-            script.kill(number);
+            script.crash(number);
             start(number);
         }
         script.awaitMembers(IntStream.rangeClosed(1, nodes).toArray());
@@ -62,7 +62,7 @@ class RepairSchedulesTest {
     }
 
     private void loseDisk(int number) {
-        script.kill(number);
+        script.crash(number);
         script.node(number).wipe();
         start(number);
     }
@@ -73,11 +73,11 @@ class RepairSchedulesTest {
 
     private void awaitPages(int more) {
         long until = pages() + more;
-        script.until("pages", () -> pages() >= until);
+        script.await("pages", () -> pages() >= until);
     }
 
     private void assertReceivesAll(int number) {
-        script.until(
+        script.await(
                 "the end of the transfer", () -> !script.node(number).process().isReceiving());
         assertThat(KEYS).allMatch(key -> !script.holders(key, "v", number).isEmpty());
     }
@@ -85,8 +85,8 @@ class RepairSchedulesTest {
     /** With four nodes, a token divides the section, so that each replica also holds keys that another lacks. */
     @ParameterizedTest
     @ValueSource(ints = {3, 4})
-    void of_a_crowded_section_only_the_missed_record_is_compared(int nodes) {
-        found(nodes);
+    void anti_entropy_compares_only_the_missed_record_of_a_large_section(int nodes) {
+        bootstrap(nodes);
         Ring ring = script.layout(1).ring();
         int section = Sections.at(ring.rangesOf("node1").end(0) - 1);
         List<String> keys = IntStream.range(0, 500_000)
@@ -96,11 +96,11 @@ class RepairSchedulesTest {
         Function<String, int[]> replicas = key -> IntStream.rangeClosed(1, nodes)
                 .filter(at -> ring.replicas(key).contains("node" + at))
                 .toArray();
-        keys.forEach(key -> script.plant(key, "old", replicas.apply(key)));
+        keys.forEach(key -> script.injectWrite(key, "old", replicas.apply(key)));
         String missed = keys.get(0);
-        script.plant(missed, "new", replicas.apply(missed)[0]);
+        script.injectWrite(missed, "new", replicas.apply(missed)[0]);
 
-        script.pass(30_000);
+        script.advance(30_000);
 
         assertThat(keys).hasSizeGreaterThan(15);
         assertThat(script.holders(missed, "new", replicas.apply(missed))).hasSize(3);
@@ -118,25 +118,25 @@ class RepairSchedulesTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     @Tag("long")
-    void anti_entropy_continues_with_the_rest_after_a_restart(int restarted) {
-        found(2);
+    void anti_entropy_compares_only_the_remaining_records_after_a_restart(int restarted) {
+        bootstrap(2);
         script.drop(".* digests");
-        KEYS.forEach(key -> script.plant(key, "v", 1));
+        KEYS.forEach(key -> script.injectWrite(key, "v", 1));
         LongSupplier missing = () -> KEYS.stream()
                 .filter(key -> script.holders(key, "v", 2).isEmpty())
                 .count();
         script.drop("");
-        script.until("half of the repairs", () -> missing.getAsLong() < KEYS.size() / 2);
+        script.await("half of the repairs", () -> missing.getAsLong() < KEYS.size() / 2);
         script.drop(".* (digests|fetch|replicate)");
 
-        script.kill(restarted);
+        script.crash(restarted);
         start(restarted);
-        script.pass(20_000);
+        script.advance(20_000);
         long left = missing.getAsLong();
         AntiEntropy ofHolder = script.node(1).process().coordinator().repair().antiEntropy();
         long before = ofHolder.comparedRecords();
         script.drop("");
-        script.until("the end", () -> !ofHolder.isDue("node2"));
+        script.await("the end", () -> !ofHolder.isDue("node2"));
 
         assertThat(left).isPositive();
         assertThat(missing.getAsLong()).isZero();
@@ -144,24 +144,24 @@ class RepairSchedulesTest {
     }
 
     /** Delays transfer calls until they time out. They still reach the source, so only their responses are lost. */
-    private void cutThreeTimes() {
+    private void timeOutThreeCalls() {
         for (int cut = 0; cut < 3; cut++) {
             awaitPages(2);
             script.hold(".* transfer");
-            script.pass(CUT_MILLIS);
+            script.advance(HOLD_MILLIS);
             script.release();
         }
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void node_with_a_new_disk_receives_each_page_once_although_calls_are_cut(int receiver) {
-        foundWithoutOffers(2);
-        KEYS.forEach(key -> script.plant(key, "v", 1, 2));
+    void wiped_node_receives_each_page_once_despite_timeouts(int receiver) {
+        bootstrapWithoutOffers(2);
+        KEYS.forEach(key -> script.injectWrite(key, "v", 1, 2));
         long before = pages();
         loseDisk(receiver);
 
-        cutThreeTimes();
+        timeOutThreeCalls();
 
         assertReceivesAll(receiver);
         long expected = receiver == 1 ? PAGES_FROM_DISK : PAGES;
@@ -171,13 +171,13 @@ class RepairSchedulesTest {
 
     @Test
     @Tag("long")
-    void copy_for_a_move_receives_each_page_once_although_calls_are_cut() {
-        foundWithoutOffers(3);
-        KEYS.forEach(key -> script.plant(key, "v", 1, 2, 3));
-        script.wish(1, 2, 4);
+    void copy_for_a_move_receives_each_page_once_despite_timeouts() {
+        bootstrapWithoutOffers(3);
+        KEYS.forEach(key -> script.injectWrite(key, "v", 1, 2, 3));
+        script.requestMoveTo(1, 2, 4);
         long before = pages();
 
-        cutThreeTimes();
+        timeOutThreeCalls();
 
         script.awaitMembers(1, 2, 4);
         assertReceivesAll(4);
@@ -186,43 +186,44 @@ class RepairSchedulesTest {
     }
 
     @Test
-    void reserved_keys_resume_after_a_cut_call() {
-        found(3);
+    void transfer_of_reserved_keys_resumes_after_a_timeout() {
+        bootstrap(3);
         KEYS.forEach(key -> script.client().put(1, key, "v", MoveClient.IF_ABSENT));
-        script.until("the slower source has caught up", () -> KEYS.stream()
-                .allMatch(key -> script.node(2).state(key).isReserved()));
-        LongSupplier asked = () -> script.cluster().coverage().times("page of reserved keys asked");
-        long before = asked.getAsLong();
+        script.await("the slower source has caught up", () -> KEYS.stream()
+                .allMatch(key -> script.node(2).storedState(key).isReserved()));
+        LongSupplier requestedPages = () -> script.cluster().coverage().times("page of reserved keys asked");
+        long before = requestedPages.getAsLong();
 
         loseDisk(3);
-        script.until("half of the pages of both sources", () -> asked.getAsLong() >= before + PAGES);
+        script.await("half of the pages of both sources", () -> requestedPages.getAsLong() >= before + PAGES);
         script.hold(".* reserved");
-        script.pass(CUT_MILLIS);
+        script.advance(HOLD_MILLIS);
         script.release();
-        script.pass(10_000);
+        script.advance(10_000);
 
-        assertThat(asked.getAsLong() - before).isBetween(2L * (PAGES + 1), 2L * (PAGES + 3));
-        script.kill(1);
+        assertThat(requestedPages.getAsLong() - before).isBetween(2L * (PAGES + 1), 2L * (PAGES + 3));
+        script.crash(1);
         assertThat(script.client().get(3, "key0", MoveClient.LINEARIZABLE)).isEqualTo("v");
     }
 
     @Test
-    void cursor_from_before_a_restart_does_not_lead_into_another_walk() {
-        foundWithoutOffers(2);
-        KEYS.forEach(key -> script.plant(key, "v", 1, 2));
+    void cursor_from_before_a_restart_does_not_resume_an_unrelated_scan() {
+        bootstrapWithoutOffers(2);
+        KEYS.forEach(key -> script.injectWrite(key, "v", 1, 2));
         script.drop(".* (transfer|digests)");
         loseDisk(2);
         script.drop(".* digests");
         awaitPages(1);
         script.drop(".* (transfer|digests)");
         awaitPages(1);
-        script.kill(1);
+        script.crash(1);
         start(1);
         // Open scans that reuse the old scan ids and have also reached their third page, but skip some keys.
         for (int walk = 0; walk < 4; walk++) {
-            String cursor = script.must(1, new StorageMessages.NextSlice(KEYS.subList(0, 20)::contains, 0, false, null))
+            String cursor = script.requestOrFail(
+                            1, new StorageMessages.NextSlice(KEYS.subList(0, 20)::contains, 0, false, null))
                     .cursor();
-            script.must(1, new StorageMessages.NextSlice(null, 0, false, cursor));
+            script.requestOrFail(1, new StorageMessages.NextSlice(null, 0, false, cursor));
         }
 
         script.drop(".* digests");
@@ -232,20 +233,20 @@ class RepairSchedulesTest {
 
     @Test
     void pages_from_before_the_source_held_its_ranges_do_not_count() {
-        foundWithoutOffers(3);
-        KEYS.forEach(key -> script.plant(key, "v", 1, 2, 3));
+        bootstrapWithoutOffers(3);
+        KEYS.forEach(key -> script.injectWrite(key, "v", 1, 2, 3));
         script.drop("1>3 transfer|.* digests");
         loseDisk(1);
         awaitPages(PAGES_FROM_DISK / 2 - 1);
         script.drop("1>. transfer|3>2 transfer|.* digests");
-        script.pass(CUT_MILLIS);
+        script.advance(HOLD_MILLIS);
         loseDisk(3);
         awaitPages(3);
         script.drop("3>. transfer|.* digests");
         assertReceivesAll(1);
 
         script.drop("3>2 transfer|.* digests");
-        script.pass(10_000);
+        script.advance(10_000);
 
         assertThat(KEYS).allMatch(key -> !script.holders(key, "v", 3).isEmpty());
     }

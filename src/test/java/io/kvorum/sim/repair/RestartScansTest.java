@@ -1,7 +1,7 @@
 package io.kvorum.sim.repair;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static io.kvorum.testing.Futures.assertSucceeded;
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.BusMessage;
@@ -47,31 +47,31 @@ class RestartScansTest {
     private List<Record> records;
 
     @Test
-    void of_12_nodes_only_replicas_that_differ_scan() {
-        onlyReplicasThatDifferScan(12);
+    void only_diverged_replicas_scan_among_12_nodes() {
+        assertOnlyDivergedReplicasScan(12);
     }
 
     @Test
-    void of_48_nodes_only_replicas_that_differ_scan() {
-        onlyReplicasThatDifferScan(48);
+    void only_diverged_replicas_scan_among_48_nodes() {
+        assertOnlyDivergedReplicasScan(48);
     }
 
     @Test
     @Tag("full")
-    void of_100_nodes_only_replicas_that_differ_scan() {
-        onlyReplicasThatDifferScan(100);
+    void only_diverged_replicas_scan_among_100_nodes() {
+        assertOnlyDivergedReplicasScan(100);
     }
 
     @Test
     void below_level_7_equal_replicas_scan_and_a_difference_is_repaired() {
-        found(6, Level.RETRYABLE_WRITES.number());
+        bootstrap(6, Level.RETRYABLE_WRITES.number());
 
         assertThat(scansAfterRestart(cluster.node("node1"))).isPositive();
         repairMissedWrite();
     }
 
-    private void onlyReplicasThatDifferScan(int nodes) {
-        found(nodes, SimBuild.HIGHEST);
+    private void assertOnlyDivergedReplicasScan(int nodes) {
+        bootstrap(nodes, SimBuild.HIGHEST);
         long digestCalls = cluster.calls("digests");
 
         assertThat(scansAfterRestart(cluster.node("node1"))).isZero();
@@ -88,25 +88,27 @@ class RestartScansTest {
                 ring.replicas(old.key()).nodes().stream().map(cluster::node).toList();
         replicas.stream()
                 .filter(node -> !node.id().equals("node1"))
-                .forEach(node -> ask(node, new StorageMessages.Receive(List.of(missed))));
+                .forEach(node -> requestOrFail(node, new StorageMessages.Receive(List.of(missed))));
 
         assertThat(scansAfterRestart(cluster.node("node1"))).isPositive();
 
-        assertThat(replicas).hasSize(3).allMatch(node -> missed.equals(node.held(old.key())));
+        assertThat(replicas).hasSize(3).allMatch(node -> missed.equals(node.storedRecord(old.key())));
     }
 
-    private void found(int nodes, int level) {
+    private void bootstrap(int nodes, int level) {
         // With siblings the nodes elect no voters, which would take most of the time in a large cluster.
-        JsonObject more = JsonObject.of(
+        JsonObject extraConfig = JsonObject.of(
                 "cluster", JsonObject.of("maxLevel", level, "vnodes", nodes > 12 ? 1 : 8), "conflicts", "siblings");
-        cluster = new SimCluster(SimSettings.of(nodes), more, Collections.nCopies(nodes, SimBuild.TODAY), 1, null);
+        cluster =
+                new SimCluster(SimSettings.of(nodes), extraConfig, Collections.nCopies(nodes, SimBuild.TODAY), 1, null);
         cluster.tune(new Tuning(BusyThresholds.DEFAULT, 0, Tuning.AMPLE_MEMORY, HALF_ON_DISK, ScanLimits.DEFAULT)
                 .asIfLarge());
-        cluster.tickEvery(TICK_MILLIS);
+        cluster.setTickMillis(TICK_MILLIS);
         cluster.nodes().forEach(SimNode::start);
-        until("the founding", () -> cluster.nodes().stream()
+        await("the founding", () -> cluster.nodes().stream()
                 .allMatch(node -> serves(node) && node.process().level() == level));
-        ring = ask(cluster.node("node1"), new CoordinatorMessages.GetCluster()).ring();
+        ring = requestOrFail(cluster.node("node1"), new CoordinatorMessages.GetCluster())
+                .ring();
         Set<Integer> divided = ring.tokens().stream()
                 .map(token -> Sections.at(token.position()))
                 .collect(Collectors.toSet());
@@ -116,8 +118,8 @@ class RestartScansTest {
                 .limit((long) KEYS_PER_NODE * nodes)
                 .map(key -> Versions.first(key, "planted@a", now(), "old"))
                 .toList();
-        cluster.nodes().forEach(node -> ask(node, new StorageMessages.Receive(heldBy(node))));
-        awaitComparisons();
+        cluster.nodes().forEach(node -> requestOrFail(node, new StorageMessages.Receive(heldBy(node))));
+        awaitAntiEntropy();
     }
 
     private long now() {
@@ -134,13 +136,13 @@ class RestartScansTest {
         long before = cluster.calls("bucket-digests");
         node.kill();
         node.start();
-        until("the restart", () -> serves(node));
-        awaitComparisons();
+        await("the restart", () -> serves(node));
+        awaitAntiEntropy();
         return cluster.calls("bucket-digests") - before;
     }
 
-    private void awaitComparisons() {
-        until("the comparisons", () -> cluster.nodes().stream()
+    private void awaitAntiEntropy() {
+        await("the comparisons", () -> cluster.nodes().stream()
                 .map(RestartScansTest::antiEntropy)
                 .allMatch(antiEntropy -> ring.nodes().stream().noneMatch(antiEntropy::isDue)));
     }
@@ -156,18 +158,19 @@ class RestartScansTest {
     }
 
     /** Checks only once a second, because a check of all nodes after every event would cost more than the events. */
-    private void until(String what, BooleanSupplier condition) {
+    private void await(String description, BooleanSupplier condition) {
         for (int second = 0; !condition.getAsBoolean(); second++) {
-            assertThat(second).as("seconds until " + what).isLessThan(120);
-            cluster.time().run(SECONDS.toNanos(1));
+            assertThat(second).as("seconds until " + description).isLessThan(120);
+            cluster.time().advance(SECONDS.toNanos(1));
         }
         cluster.history().verify();
     }
 
-    private <A> A ask(SimNode node, BusMessage<A> message) {
-        Promise<A> answer = Promise.promise();
-        node.receive(message, SimSettings.TIMEOUT_MILLIS, done -> done.onComplete(answer), () -> answer.fail("reset"));
-        Future<A> result = answer.future();
+    private <A> A requestOrFail(SimNode node, BusMessage<A> message) {
+        Promise<A> response = Promise.promise();
+        node.receive(
+                message, SimSettings.TIMEOUT_MILLIS, done -> done.onComplete(response), () -> response.fail("reset"));
+        Future<A> result = response.future();
         cluster.time().runUntil(result::isComplete, SECONDS.toNanos(10));
         return assertSucceeded(result);
     }

@@ -31,19 +31,19 @@ class TaskSchedulesTest {
         script.cluster()
                 .tune(new Tuning(BusyThresholds.DEFAULT, 0, Tuning.AMPLE_MEMORY, 100, ScanLimits.DEFAULT).asIfLarge());
         for (int number = 1; number <= 3; number++) {
-            script.kill(number);
+            script.crash(number);
             script.start(number);
         }
         script.awaitMembers(1, 2, 3);
-        KEYS.forEach(key -> script.plant(key, "v", 1, 2, 3));
+        KEYS.forEach(key -> script.injectWrite(key, "v", 1, 2, 3));
         script.drop(REPAIRS + "|.* transfer");
-        script.kill(3);
+        script.crash(3);
         script.node(3).wipe();
         script.start(3);
         tasks = script.node(3).process().coordinator().tasks();
         tasks.limit(OptionalLong.of(100));
         script.drop(REPAIRS);
-        script.pass(60_000);
+        script.advance(60_000);
     }
 
     private TaskStatus rebuild() {
@@ -53,7 +53,7 @@ class TaskSchedulesTest {
                 .orElseThrow();
     }
 
-    private long keys() {
+    private long rebuiltKeyCount() {
         return KEYS.stream()
                 .filter(key -> !script.holders(key, "v", 3).isEmpty())
                 .count();
@@ -61,15 +61,15 @@ class TaskSchedulesTest {
 
     @Test
     void rebuild_keeps_to_the_limit_and_ends_soon_after_it_is_lifted() {
-        assertThat(keys()).isBetween(10L, KEYS.size() / 2L);
+        assertThat(rebuiltKeyCount()).isBetween(10L, KEYS.size() / 2L);
         assertThat(rebuild().throttled()).isTrue();
         assertThat(rebuild().bytesPerSecond()).isBetween(50L, 150L);
         assertThat(rebuild().secondsLeft()).isPositive();
 
         tasks.limit(OptionalLong.empty());
-        script.pass(10_000);
+        script.advance(10_000);
 
-        assertThat(keys()).isEqualTo(KEYS.size());
+        assertThat(rebuiltKeyCount()).isEqualTo(KEYS.size());
         assertThat(tasks.statuses()).extracting(TaskStatus::kind).doesNotContain("rebuild");
     }
 
@@ -77,13 +77,13 @@ class TaskSchedulesTest {
     void rebuild_whose_calls_fail_is_stalled_until_they_succeed() {
         script.drop(REPAIRS + "|.* transfer.*");
         tasks.limit(OptionalLong.empty());
-        script.pass(TaskStatus.STALLED_SECONDS * 1_000 + 5_000);
+        script.advance(TaskStatus.STALLED_SECONDS * 1_000 + 5_000);
         assertThat(rebuild().isStalled()).isTrue();
 
         script.drop(REPAIRS);
         script.awaitMembers(1, 2, 3);
 
-        assertThat(keys()).isEqualTo(KEYS.size());
+        assertThat(rebuiltKeyCount()).isEqualTo(KEYS.size());
         assertThat(tasks.statuses()).noneMatch(TaskStatus::isStalled);
     }
 }

@@ -30,6 +30,7 @@ class TransferSchedulesTest {
             IntStream.range(0, 160).mapToObj(i -> "key" + i).toList();
     /** This and {@link #MEMORY} select the engine, as values of {@link Tuning#diskPercent}. */
     private static final int DISK = 100;
+
     private static final int MEMORY = 0;
     /** Dropping these calls keeps anti-entropy and cleanup from copying records. */
     private static final String REPAIRS = ".* (fetch|bucket-digests)";
@@ -37,18 +38,18 @@ class TransferSchedulesTest {
     private MoveScript script;
     private long recordsBefore;
 
-    private void found(int nodes, int diskPercent) {
+    private void bootstrap(int nodes, int diskPercent) {
         script = MoveScript.of(nodes);
         script.cluster()
                 .tune(new Tuning(BusyThresholds.DEFAULT, 0, Tuning.AMPLE_MEMORY, diskPercent, ScanLimits.DEFAULT)
                         .asIfLarge());
         int[] all = IntStream.rangeClosed(1, nodes).toArray();
         for (int number : all) {
-            script.kill(number);
+            script.crash(number);
             script.start(number);
         }
         script.awaitMembers(all);
-        KEYS.forEach(key -> script.plant(key, "v", replicas(key)));
+        KEYS.forEach(key -> script.injectWrite(key, "v", replicas(key)));
         script.drop(REPAIRS);
         recordsBefore = script.cluster().coverage().times("record transferred");
     }
@@ -63,20 +64,20 @@ class TransferSchedulesTest {
         return script.cluster().coverage().times("record transferred") - recordsBefore;
     }
 
-    private long keysOf(int number) {
+    private long keyCountOn(int number) {
         return KEYS.stream()
                 .filter(key -> !script.holders(key, "v", number).isEmpty())
                 .count();
     }
 
     private void loseDisk(int number) {
-        script.kill(number);
+        script.crash(number);
         script.node(number).wipe();
         script.start(number);
     }
 
     private void joinImmediately() {
-        script.must(1, new CoordinatorMessages.Join(new Member("node4", SimSettings.address("node4"))));
+        script.requestOrFail(1, new CoordinatorMessages.Join(new Member("node4", SimSettings.address("node4"))));
         script.start(4);
     }
 
@@ -84,8 +85,8 @@ class TransferSchedulesTest {
     private int[] begin(String operation) {
         switch (operation) {
             case "rebuild" -> loseDisk(3);
-            case "move" -> script.wish(1, 2, 3, 4);
-            case "leave" -> script.must(1, new CoordinatorMessages.Leave("node4", false));
+            case "move" -> script.requestMoveTo(1, 2, 3, 4);
+            case "leave" -> script.requestOrFail(1, new CoordinatorMessages.Leave("node4", false));
             default -> joinImmediately();
         }
         script.drop(REPAIRS);
@@ -102,39 +103,39 @@ class TransferSchedulesTest {
 
     @ParameterizedTest
     @CsvSource({"rebuild, 100", "rebuild, 0", "move, 100", "join, 0"})
-    void each_record_travels_once(String operation, int diskPercent) {
-        found(3, diskPercent);
+    void rebuild_move_and_join_transfer_each_record_once(String operation, int diskPercent) {
+        bootstrap(3, diskPercent);
 
         int[] members = begin(operation);
 
         assertAllArrive(members);
-        assertThat(transferred()).isEqualTo(keysOf(members.length));
+        assertThat(transferred()).isEqualTo(keyCountOn(members.length));
     }
 
     @Test
     void joining_node_compares_no_records_one_by_one() {
-        found(3, DISK);
+        bootstrap(3, DISK);
         begin("move");
-        script.until("a third of the records", () -> transferred() > KEYS.size() / 3);
+        script.await("a third of the records", () -> transferred() > KEYS.size() / 3);
         script.drop(".* transfer");
         long scans = script.cluster().calls("bucket-digests");
 
-        script.pass(30_000);
+        script.advance(30_000);
 
         assertThat(script.cluster().calls("bucket-digests")).isEqualTo(scans);
         script.drop("");
         assertAllArrive(1, 2, 3, 4);
         AntiEntropy ofNewcomer = script.node(4).process().coordinator().repair().antiEntropy();
-        script.until("anti-entropy", () -> !ofNewcomer.isDue("node1"));
+        script.await("anti-entropy", () -> !ofNewcomer.isDue("node1"));
         assertThat(ofNewcomer.comparedRecords()).isZero();
     }
 
     @Test
     void leave_transfers_each_record_once() {
-        found(4, DISK);
-        long ofLeaver = keysOf(4);
+        bootstrap(4, DISK);
+        long ofLeaver = keyCountOn(4);
 
-        script.must(1, new CoordinatorMessages.Leave("node4", false));
+        script.requestOrFail(1, new CoordinatorMessages.Leave("node4", false));
 
         assertAllArrive(1, 2, 3);
         assertThat(transferred()).isEqualTo(ofLeaver);
@@ -142,25 +143,25 @@ class TransferSchedulesTest {
 
     @Test
     void leaver_is_compared_before_the_members_end_the_transfer() {
-        found(4, DISK);
-        List<String> lone = IntStream.range(0, 300)
+        bootstrap(4, DISK);
+        List<String> singleCopyKeys = IntStream.range(0, 300)
                 .mapToObj(i -> "lone" + i)
                 .filter(key -> IntStream.of(replicas(key)).noneMatch(replica -> replica == 3))
                 .limit(48)
                 .toList();
         // One member is copied and the other compared, and the leaver's offer arrives only during that comparison.
-        lone.subList(0, 16).forEach(key -> script.plant(key, "v", 1));
-        lone.subList(16, 32).forEach(key -> script.plant(key, "v", 2));
-        List<String> ofLeaver = lone.subList(32, 48);
-        ofLeaver.forEach(key -> script.plant(key, "v", 4));
-        long copied = KEYS.size() - keysOf(3) + 16;
+        singleCopyKeys.subList(0, 16).forEach(key -> script.injectWrite(key, "v", 1));
+        singleCopyKeys.subList(16, 32).forEach(key -> script.injectWrite(key, "v", 2));
+        List<String> ofLeaver = singleCopyKeys.subList(32, 48);
+        ofLeaver.forEach(key -> script.injectWrite(key, "v", 4));
+        long copied = KEYS.size() - keyCountOn(3) + 16;
         script.drop(REPAIRS + "|[12]>. transfer");
         script.hold("3>4 transfer");
-        script.must(1, new CoordinatorMessages.Leave("node4", false));
-        script.until("the comparison with a member", () -> transferred() > copied);
+        script.requestOrFail(1, new CoordinatorMessages.Leave("node4", false));
+        script.await("the comparison with a member", () -> transferred() > copied);
         script.release();
 
-        script.until("the end of the transfer", () -> !script.node(3).process().isReceiving());
+        script.await("the end of the transfer", () -> !script.node(3).process().isReceiving());
 
         assertThat(ofLeaver).isNotEmpty().allMatch(key -> !script.holders(key, "v", 3)
                 .isEmpty());
@@ -168,20 +169,21 @@ class TransferSchedulesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"rebuild", "move"})
-    void what_only_one_source_holds_arrives(String operation) {
-        found(3, DISK);
-        List<String> lone = IntStream.range(0, 20).mapToObj(i -> "lone" + i).toList();
-        for (int i = 0; i < lone.size(); i++) {
-            script.plant(lone.get(i), "v", 1 + i % 2);
-            script.plant(KEYS.get(i), "newer", 1 + i % 2);
+    void records_held_by_only_one_source_are_transferred(String operation) {
+        bootstrap(3, DISK);
+        List<String> singleCopyKeys =
+                IntStream.range(0, 20).mapToObj(i -> "lone" + i).toList();
+        for (int i = 0; i < singleCopyKeys.size(); i++) {
+            script.injectWrite(singleCopyKeys.get(i), "v", 1 + i % 2);
+            script.injectWrite(KEYS.get(i), "newer", 1 + i % 2);
         }
 
         int[] members = begin(operation);
         int receiver = members.length;
         script.awaitMembers(members);
 
-        for (int i = 0; i < lone.size(); i++) {
-            assertHoldsIfReplica(receiver, lone.get(i), "v");
+        for (int i = 0; i < singleCopyKeys.size(); i++) {
+            assertHoldsIfReplica(receiver, singleCopyKeys.get(i), "v");
             assertHoldsIfReplica(receiver, KEYS.get(i), "newer");
         }
     }
@@ -203,11 +205,11 @@ class TransferSchedulesTest {
         "join, 4, 100"
     })
     void copy_resumes_after_a_power_loss(String operation, String restarted, int diskPercent) {
-        found(3, diskPercent);
+        bootstrap(3, diskPercent);
         int[] members = begin(operation);
-        script.until("a third of the records", () -> transferred() > KEYS.size() / 3);
+        script.await("a third of the records", () -> transferred() > KEYS.size() / 3);
         script.drop(REPAIRS + "|.* transfer");
-        script.pass(2_500);
+        script.advance(2_500);
         long before = transferred();
 
         losePowerInTurn(restarted);
@@ -216,7 +218,8 @@ class TransferSchedulesTest {
 
         assertAllArrive(members);
         assertThat(before).isLessThan(KEYS.size() / 2);
-        assertThat(transferred()).isBetween(keysOf(members.length), keysOf(members.length) + Tuning.PAGE_RECORDS);
+        assertThat(transferred())
+                .isBetween(keyCountOn(members.length), keyCountOn(members.length) + Tuning.PAGE_RECORDS);
         if (diskPercent == DISK && operation.equals("rebuild")) {
             assertThat(script.cluster().calls("transfer-digests")).isEqualTo(scans);
         }
@@ -224,12 +227,12 @@ class TransferSchedulesTest {
 
     @ParameterizedTest
     @CsvSource({"rebuild, 3", "rebuild, 1 2", "move, 4", "join, 1 2 3", "leave, 1 2 3", "leave, 4"})
-    void no_key_is_lost_and_none_that_is_deleted_in_the_middle_returns(String operation, String restarted) {
-        found(operation.equals("leave") ? 4 : 3, DISK);
+    void interrupted_transfer_loses_no_key_and_resurrects_no_deleted_key(String operation, String restarted) {
+        bootstrap(operation.equals("leave") ? 4 : 3, DISK);
         int[] members = begin(operation);
-        script.until("a third of the records", () -> transferred() > KEYS.size() / 3);
+        script.await("a third of the records", () -> transferred() > KEYS.size() / 3);
         script.drop(REPAIRS + "|.* transfer");
-        assertThat(script.areAtRest(members)).isFalse();
+        assertThat(script.areStable(members)).isFalse();
         List<String> deleted = KEYS.stream().filter(key -> key.endsWith("7")).toList();
         deleted.forEach(key -> assertThat(script.client().put(1, key, null, RequestOptions.NONE))
                 .isEqualTo("written"));
@@ -247,22 +250,22 @@ class TransferSchedulesTest {
 
     private void losePowerInTurn(String numbers) {
         for (String number : numbers.split(" ", -1)) {
-            script.kill(Integer.parseInt(number));
+            script.crash(Integer.parseInt(number));
             script.start(Integer.parseInt(number));
-            script.pass(1_000);
+            script.advance(1_000);
         }
     }
 
     @Test
-    void position_of_discarded_records_skips_nothing() {
-        found(3, DISK);
+    void saved_transfer_position_is_ignored_when_its_records_are_gone() {
+        bootstrap(3, DISK);
         begin("rebuild");
-        script.until("half of the records", () -> transferred() > KEYS.size() / 2);
+        script.await("half of the records", () -> transferred() > KEYS.size() / 2);
         script.drop(REPAIRS + "|.* transfer");
-        script.pass(2_500);
-        script.kill(3);
+        script.advance(2_500);
+        script.crash(3);
         Map<String, byte[]> position =
-                Map.of("transfer.json", script.node(3).backup().get("transfer.json"));
+                Map.of("transfer.json", script.node(3).copyFiles().get("transfer.json"));
         script.node(3).restore(position, false);
 
         script.start(3);
@@ -276,14 +279,14 @@ class TransferSchedulesTest {
     @ParameterizedTest
     @ValueSource(ints = {DISK, MEMORY})
     void node_on_old_files_fetches_only_what_it_missed(int diskPercent) {
-        found(3, diskPercent);
-        script.kill(3);
-        Map<String, byte[]> old = script.node(3).backup();
+        bootstrap(3, diskPercent);
+        script.crash(3);
+        Map<String, byte[]> old = script.node(3).copyFiles();
         script.start(3);
         script.awaitMembers(1, 2, 3);
         List<String> missed = KEYS.subList(0, 50);
-        missed.forEach(key -> script.plant(key, "newer", 1, 2, 3));
-        script.kill(3);
+        missed.forEach(key -> script.injectWrite(key, "newer", 1, 2, 3));
+        script.crash(3);
         script.node(3).restore(old, false);
         // The check of old files fetches records, but anti-entropy must not send any.
         script.drop(".* replicate");
@@ -297,23 +300,23 @@ class TransferSchedulesTest {
 
     @Test
     void source_that_loses_its_disk_after_its_offer_does_not_count() {
-        found(3, DISK);
+        bootstrap(3, DISK);
         List<String> acknowledged =
                 IntStream.range(0, 20).mapToObj(i -> "pair" + i).toList();
-        acknowledged.forEach(key -> script.plant(key, "v", 1, 2));
+        acknowledged.forEach(key -> script.injectWrite(key, "v", 1, 2));
         String withoutNode2 = REPAIRS + "|.>2 transfer|1>. transfer";
         script.drop(withoutNode2 + "|4>1 transfer");
         joinImmediately();
-        script.until("the copy", () -> transferred() > 0);
+        script.await("the copy", () -> transferred() > 0);
         script.hold("4>1 digests");
         script.drop(withoutNode2);
-        script.until("the comparison with node 1", script::holdsCalls);
+        script.await("the comparison with node 1", script::hasHeldCalls);
 
-        script.kill(1);
+        script.crash(1);
         script.node(1).wipe();
         script.start(1);
         script.release();
-        script.pass(10_000);
+        script.advance(10_000);
 
         assertThat(script.node(4).process().isReceiving()).isTrue();
         script.drop(REPAIRS);

@@ -23,21 +23,21 @@ import java.util.function.Function;
  */
 public final class SimBus implements Bus {
     private final SimLoop loop;
-    private final Consumer<Throwable> surprised;
-    private Consumer<BusMessage<?>> spy = message -> {};
+    private final Consumer<Throwable> onUnexpectedFailure;
+    private Consumer<BusMessage<?>> observer = message -> {};
     /** The message types that succeed without reaching a handler. */
-    private final Set<Class<?>> skipped = new HashSet<>();
+    private final Set<Class<?>> stubbed = new HashSet<>();
     /** The handler of each address. */
     private final Map<String, Function<BusMessage<?>, Future<?>>> handlers = new TreeMap<>();
 
     /**
      * Creates a bus without handlers.
      *
-     * @param surprised receives any failure of a handler that is not a {@link KvorumException}; a real node would log it
+     * @param onUnexpectedFailure receives any failure of a handler that is not a {@link KvorumException}; a real node would log it
      */
-    public SimBus(SimLoop loop, Consumer<Throwable> surprised) {
+    public SimBus(SimLoop loop, Consumer<Throwable> onUnexpectedFailure) {
         this.loop = loop;
-        this.surprised = surprised;
+        this.onUnexpectedFailure = onUnexpectedFailure;
     }
 
     @Override
@@ -47,13 +47,13 @@ public final class SimBus implements Bus {
     }
 
     /** Sets the observer that sees each request as it is sent, replacing the previous one. */
-    public void onMessage(Consumer<BusMessage<?>> other) {
-        spy = other;
+    public void onMessage(Consumer<BusMessage<?>> newObserver) {
+        observer = newObserver;
     }
 
     /** Stubs out a message type: its requests succeed immediately, and reach neither a handler nor the observer. */
-    public void skip(Class<? extends BusMessage<Void>> type) {
-        skipped.add(type);
+    public void stub(Class<? extends BusMessage<Void>> type) {
+        stubbed.add(type);
     }
 
     public void close() {
@@ -62,50 +62,50 @@ public final class SimBus implements Bus {
 
     @Override
     public <A> Future<A> ask(String address, BusMessage<A> message, long timeoutMillis) {
-        return ask(address, message, timeoutMillis, loop::later, loop::later);
+        return ask(address, message, timeoutMillis, loop::enqueue, loop::enqueue);
     }
 
     /**
      * Sends a request, and lets the caller control its delivery. Front loops use this to add the delay of a {@link SimHop}.
      *
-     * @param there schedules the delivery of the request to the handler
-     * @param back schedules the delivery of the response to the caller
+     * @param requestPath schedules the delivery of the request to the handler
+     * @param responsePath schedules the delivery of the response to the caller
      */
     @SuppressWarnings("unchecked")
     public <A> Future<A> ask(
             String address,
             BusMessage<A> message,
             long timeoutMillis,
-            Consumer<Runnable> there,
-            Consumer<Runnable> back) {
-        if (skipped.contains(message.getClass())) {
+            Consumer<Runnable> requestPath,
+            Consumer<Runnable> responsePath) {
+        if (stubbed.contains(message.getClass())) {
             return Future.succeededFuture();
         }
-        spy.accept(message);
-        Promise<A> answer = Promise.promise();
+        observer.accept(message);
+        Promise<A> response = Promise.promise();
         Function<BusMessage<?>, Future<?>> handler = handlers.get(address);
         if (handler == null) {
-            loop.later(() -> answer.tryFail(new KvorumException(
+            loop.enqueue(() -> response.tryFail(new KvorumException(
                     FailureCode.NOT_READY, "The node is starting or stopping: nobody listens at " + address)));
-            return answer.future();
+            return response.future();
         }
         Scheduler.Cancellable timeout = loop.after(
                 Math.max(1, timeoutMillis),
-                () -> answer.tryFail(
+                () -> response.tryFail(
                         new KvorumException(FailureCode.OUTCOME_UNKNOWN, "No answer from " + address + " in time")));
-        there.accept(() -> handled(handler, message)
-                .onComplete(done -> back.accept(() -> {
+        requestPath.accept(() -> invoke(handler, message)
+                .onComplete(result -> responsePath.accept(() -> {
                     timeout.cancel();
-                    if (done.succeeded()) {
-                        answer.tryComplete((A) done.result());
+                    if (result.succeeded()) {
+                        response.tryComplete((A) result.result());
                     } else {
-                        answer.tryFail(known(done.cause()));
+                        response.tryFail(toKvorumException(result.cause()));
                     }
                 })));
-        return answer.future();
+        return response.future();
     }
 
-    private static Future<?> handled(Function<BusMessage<?>, Future<?>> handler, BusMessage<?> message) {
+    private static Future<?> invoke(Function<BusMessage<?>, Future<?>> handler, BusMessage<?> message) {
         try {
             return handler.apply(message);
         } catch (RuntimeException e) {
@@ -113,11 +113,11 @@ public final class SimBus implements Bus {
         }
     }
 
-    private KvorumException known(Throwable failure) {
-        if (failure instanceof KvorumException already) {
-            return already;
+    private KvorumException toKvorumException(Throwable failure) {
+        if (failure instanceof KvorumException expected) {
+            return expected;
         }
-        surprised.accept(failure);
+        onUnexpectedFailure.accept(failure);
         return new KvorumException(FailureCode.INTERNAL, "The node failed internally: " + failure);
     }
 }

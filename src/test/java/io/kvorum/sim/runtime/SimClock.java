@@ -12,35 +12,36 @@ public final class SimClock implements Clock {
 
     private final SimTime time;
     /** How far the wall clock is ahead of the true time; negative if it is behind. */
-    private long skewMillis;
-    private long largestSkewMillis;
+    private long offsetMillis;
+
+    private long maxOffsetMillis;
     /** When the wall clock last jumped backwards, or -1 if it never has. */
-    private long setBackNanos = -1;
+    private long lastSetBackNanos = -1;
 
     public SimClock(SimTime time) {
         this.time = time;
     }
 
     /** Makes the wall clock jump to this offset from the true time. An offset of 0 corrects it. */
-    public void skew(long millis) {
-        setBackNanos = millis < skewMillis ? time.nowNanos() : setBackNanos;
-        skewMillis = millis;
-        largestSkewMillis = Math.max(largestSkewMillis, Math.abs(millis));
+    public void setOffset(long millis) {
+        lastSetBackNanos = millis < offsetMillis ? time.nowNanos() : lastSetBackNanos;
+        offsetMillis = millis;
+        maxOffsetMillis = Math.max(maxOffsetMillis, Math.abs(millis));
     }
 
     /** Whether the wall clock has jumped backwards at or after the given virtual time. */
     public boolean wasSetBackSince(long nanos) {
-        return setBackNanos >= nanos;
+        return lastSetBackNanos >= nanos;
     }
 
     /** Returns the largest absolute offset that the wall clock has had. */
-    public long largestSkewMillis() {
-        return largestSkewMillis;
+    public long maxOffsetMillis() {
+        return maxOffsetMillis;
     }
 
     @Override
     public long wallMillis() {
-        return ORIGIN_MILLIS + time.nowNanos() / 1_000_000 + skewMillis;
+        return ORIGIN_MILLIS + time.nowNanos() / 1_000_000 + offsetMillis;
     }
 
     @Override

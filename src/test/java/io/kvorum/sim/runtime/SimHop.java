@@ -10,9 +10,9 @@ import java.util.function.Consumer;
  * occasionally after a long one, as if the receiving loop had stalled.
  */
 public final class SimHop implements Consumer<Runnable> {
-    private static final int USUAL_NANOS = 50_000;
-    private static final int HELD_UP_NANOS = 5_000_000;
-    private static final int HELD_UP_ONE_IN = 30;
+    private static final int MAX_DELAY_NANOS = 50_000;
+    private static final int MAX_STALL_NANOS = 5_000_000;
+    private static final int STALL_ONE_IN = 30;
 
     private final SimTime time;
     private final SimLoop loop;
@@ -31,10 +31,10 @@ public final class SimHop implements Consumer<Runnable> {
 
     @Override
     public void accept(Runnable task) {
-        int delay = random.nextInt(random.nextInt(HELD_UP_ONE_IN) == 0 ? HELD_UP_NANOS : USUAL_NANOS);
+        int delay = random.nextInt(random.nextInt(STALL_ONE_IN) == 0 ? MAX_STALL_NANOS : MAX_DELAY_NANOS);
         lastArrivalNanos = Math.max(lastArrivalNanos, time.nowNanos() + delay);
         tasks.add(task);
-        time.after(
+        time.schedule(
                 lastArrivalNanos - time.nowNanos(),
                 () -> loop.run(() -> tasks.remove().run()));
     }

@@ -22,41 +22,42 @@ public final class SimLoop implements Scheduler, Background {
 
     private final SimTime time;
     private final Random random;
-    private final LongSupplier diskNanos;
-    private final Consumer<Throwable> broken;
+    private final LongSupplier diskLatencyNanos;
+    private final Consumer<Throwable> onUncaught;
     /** The pending operations of the disk thread, which runs one at a time. */
     private final Queue<Runnable> diskWork = new ArrayDeque<>();
     /** Whether the next disk operation is already scheduled. */
     private boolean diskBusy;
     /** The tasks that became due during the current pause. */
-    private final Queue<Runnable> whilePaused = new ArrayDeque<>();
+    private final Queue<Runnable> deferredTasks = new ArrayDeque<>();
+
     private boolean paused;
-    private boolean ended;
+    private boolean terminated;
 
     /**
      * Creates a running loop.
      *
-     * @param diskNanos supplies the latency of each disk operation; it must exceed a thread hop, so that results arrive in order
-     * @param broken receives whatever a task throws, including the {@link PowerLoss} that must crash the process
+     * @param diskLatencyNanos supplies the latency of each disk operation; it must exceed a thread hop, so that results arrive in order
+     * @param onUncaught receives whatever a task throws, including the {@link PowerLoss} that must crash the process
      */
-    public SimLoop(SimTime time, Random random, LongSupplier diskNanos, Consumer<Throwable> broken) {
+    public SimLoop(SimTime time, Random random, LongSupplier diskLatencyNanos, Consumer<Throwable> onUncaught) {
         this.time = time;
         this.random = random;
-        this.diskNanos = diskNanos;
-        this.broken = broken;
+        this.diskLatencyNanos = diskLatencyNanos;
+        this.onUncaught = onUncaught;
     }
 
     long nowNanos() {
         return time.nowNanos();
     }
 
-    public boolean hasExpired() {
-        return ended;
+    public boolean isTerminated() {
+        return terminated;
     }
 
     /** Drops all pending and future tasks, as when the process exits. */
-    public void end() {
-        ended = true;
+    public void terminate() {
+        terminated = true;
     }
 
     /** Defers all tasks until {@link #resume}, like SIGSTOP or a long GC pause. */
@@ -71,29 +72,29 @@ public final class SimLoop implements Scheduler, Background {
     /** Ends a pause, and enqueues the deferred tasks in their original order. */
     public void resume() {
         paused = false;
-        whilePaused.forEach(this::later);
-        whilePaused.clear();
+        deferredTasks.forEach(this::enqueue);
+        deferredTasks.clear();
     }
 
     /** Runs the task immediately, unless the loop is paused or terminated. */
     public void run(Runnable task) {
-        if (ended) {
+        if (terminated) {
             return;
         }
         if (paused) {
-            whilePaused.add(task);
+            deferredTasks.add(task);
             return;
         }
         try {
             task.run();
         } catch (RuntimeException | Error e) {
-            broken.accept(e);
+            onUncaught.accept(e);
         }
     }
 
     /** Enqueues the task behind those that are already due. */
-    public void later(Runnable task) {
-        time.after(0, () -> run(task));
+    public void enqueue(Runnable task) {
+        time.schedule(0, () -> run(task));
     }
 
     @Override
@@ -105,7 +106,7 @@ public final class SimLoop implements Scheduler, Background {
                 task.run();
             }
         };
-        SimTime.Cancel event = time.after(Math.max(0, delayMillis) * 1_000_000, () -> run(unlessCancelled));
+        SimTime.Timer event = time.schedule(Math.max(0, delayMillis) * 1_000_000, () -> run(unlessCancelled));
         return () -> {
             cancelled.set(true);
             event.cancel();
@@ -114,9 +115,9 @@ public final class SimLoop implements Scheduler, Background {
 
     @Override
     public <T> void run(Work<T> work, Consumer<T> succeeded, Consumer<Throwable> failed) {
-        diskWork.add(() -> perform(work, succeeded, failed, this::hop));
+        diskWork.add(() -> perform(work, succeeded, failed, this::hopNanos));
         if (!diskBusy) {
-            nextDiskWork();
+            scheduleDiskWork();
         }
     }
 
@@ -125,9 +126,9 @@ public final class SimLoop implements Scheduler, Background {
         return new Background() {
             @Override
             public <T> void run(Work<T> work, Consumer<T> succeeded, Consumer<Throwable> failed) {
-                time.after(
-                        diskNanos.getAsLong(),
-                        () -> SimLoop.this.run(() -> perform(work, succeeded, failed, SimLoop.this::hop)));
+                time.schedule(
+                        diskLatencyNanos.getAsLong(),
+                        () -> SimLoop.this.run(() -> perform(work, succeeded, failed, SimLoop.this::hopNanos)));
             }
         };
     }
@@ -137,39 +138,39 @@ public final class SimLoop implements Scheduler, Background {
         return new Background() {
             @Override
             public <T> void run(Work<T> work, Consumer<T> succeeded, Consumer<Throwable> failed) {
-                later(() -> perform(work, succeeded, failed, () -> 0));
+                enqueue(() -> perform(work, succeeded, failed, () -> 0));
             }
         };
     }
 
-    private void nextDiskWork() {
+    private void scheduleDiskWork() {
         diskBusy = true;
-        time.after(
-                diskNanos.getAsLong(),
+        time.schedule(
+                diskLatencyNanos.getAsLong(),
                 () -> run(() -> {
                     diskWork.remove().run();
                     if (diskWork.isEmpty()) {
                         diskBusy = false;
                     } else {
-                        nextDiskWork();
+                        scheduleDiskWork();
                     }
                 }));
     }
 
-    private <T> void perform(Work<T> work, Consumer<T> succeeded, Consumer<Throwable> failed, LongSupplier hop) {
+    private <T> void perform(Work<T> work, Consumer<T> succeeded, Consumer<Throwable> failed, LongSupplier hopNanos) {
         T result;
         try {
             result = work.call();
-        } catch (PowerLoss off) {
-            throw off;
+        } catch (PowerLoss powerLoss) {
+            throw powerLoss;
         } catch (Exception e) {
-            time.after(hop.getAsLong(), () -> run(() -> failed.accept(e)));
+            time.schedule(hopNanos.getAsLong(), () -> run(() -> failed.accept(e)));
             return;
         }
-        time.after(hop.getAsLong(), () -> run(() -> succeeded.accept(result)));
+        time.schedule(hopNanos.getAsLong(), () -> run(() -> succeeded.accept(result)));
     }
 
-    private long hop() {
+    private long hopNanos() {
         return HOP_NANOS + random.nextInt((int) HOP_NANOS);
     }
 }

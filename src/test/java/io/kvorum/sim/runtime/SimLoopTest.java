@@ -15,18 +15,18 @@ class SimLoopTest {
     @Test
     void timer_that_fell_due_during_a_pause_can_still_be_cancelled() {
         SimTime time = new SimTime();
-        List<Object> happened = new ArrayList<>();
-        SimLoop loop = new SimLoop(time, new Random(1), () -> 0, happened::add);
-        Scheduler.Cancellable cancelled = loop.after(1, () -> happened.add("cancelled"));
-        loop.after(1, () -> happened.add("kept"));
+        List<Object> events = new ArrayList<>();
+        SimLoop loop = new SimLoop(time, new Random(1), () -> 0, events::add);
+        Scheduler.Cancellable cancelled = loop.after(1, () -> events.add("cancelled"));
+        loop.after(1, () -> events.add("kept"));
         loop.pause();
-        time.run(10_000_000);
+        time.advance(10_000_000);
 
         cancelled.cancel();
         loop.resume();
-        time.run(10_000_000);
+        time.advance(10_000_000);
 
-        assertThat(happened).containsExactly("kept");
+        assertThat(events).containsExactly("kept");
     }
 
     @Test
@@ -36,6 +36,6 @@ class SimLoopTest {
         step.future().onSuccess(done -> Invariant.check(false, "a dot", 7));
         new SimLoop(time, new Random(1), () -> 0, thrown -> {}).after(1, step::complete);
 
-        assertThatThrownBy(() -> time.run(10_000_000)).hasMessageContaining("expected a dot");
+        assertThatThrownBy(() -> time.advance(10_000_000)).hasMessageContaining("expected a dot");
     }
 }

@@ -8,12 +8,12 @@ import java.util.TreeMap;
 
 /**
  * The simulated network between nodes. Each direction between two nodes is a separate {@link Link}, which can delay, drop or duplicate
- * messages. Faults are injected by setting a link's fields. Scripted tests control individual calls with an {@link Holder}.
+ * messages. Faults are injected by setting a link's fields. Scripted tests control individual calls with an {@link Interceptor}.
  */
 public final class SimNetwork {
     private static final long MICRO = 1_000;
-    private static final long MIN_NANOS = 50 * MICRO;
-    private static final long USUAL_NANOS = 400 * MICRO;
+    private static final long MIN_LATENCY_NANOS = 50 * MICRO;
+    private static final long JITTER_NANOS = 400 * MICRO;
 
     private final SimTime time;
     private final Random random;
@@ -23,26 +23,27 @@ public final class SimNetwork {
 
     /** The latency that distance adds to every message. */
     private long oneWayNanos;
+
     private boolean hasSidecars;
-    private Holder holder = (from, call, send) -> false;
+    private Interceptor interceptor = (from, call, send) -> false;
 
     /** Lets a test drop or delay individual calls. */
     @FunctionalInterface
-    public interface Holder {
+    public interface Interceptor {
         /** Returns true to take the call off the network. It is then delivered only if the interceptor runs {@code send}. */
-        boolean holds(String from, Wire.Call call, Runnable send);
+        boolean intercept(String from, Wire.Call call, Runnable send);
     }
 
     /** The current faults of one direction between two nodes. A new link is healthy. */
     public static final class Link {
         /** Whether every message is dropped. */
-        public boolean cut;
+        public boolean partitioned;
         /** The probability that a message is dropped, from 0 to 1. */
-        public double loss;
+        public double lossProbability;
         /** The probability that a call is sent twice. Responses are never duplicated. */
-        public double duplication;
+        public double duplicationProbability;
         /** The upper bound of a random extra delay per message. A large one reorders messages. */
-        public long extraNanos;
+        public long maxExtraDelayNanos;
     }
 
     public SimNetwork(SimTime time, Random random, Coverage coverage) {
@@ -74,40 +75,40 @@ public final class SimNetwork {
     }
 
     /** Sends a response, which the link may delay or drop. */
-    public void deliver(String from, String to, Runnable arrival) {
-        send(link(from, to), arrival);
+    public void deliver(String from, String to, Runnable onArrival) {
+        send(link(from, to), onArrival);
     }
 
-    public void holdBy(Holder other) {
-        holder = other;
+    public void setInterceptor(Interceptor newInterceptor) {
+        interceptor = newInterceptor;
     }
 
     /** Sends a call, unless the interceptor takes it. The link may delay, drop or duplicate it. */
-    public void deliverCall(String from, String to, Wire.Call call, Runnable arrival) {
-        Runnable send = () -> deliverPerhapsTwice(from, to, arrival);
-        if (!holder.holds(from, call, send)) {
+    public void deliverCall(String from, String to, Wire.Call call, Runnable onArrival) {
+        Runnable send = () -> sendWithDuplication(from, to, onArrival);
+        if (!interceptor.intercept(from, call, send)) {
             send.run();
         }
     }
 
-    private void deliverPerhapsTwice(String from, String to, Runnable arrival) {
+    private void sendWithDuplication(String from, String to, Runnable onArrival) {
         Link link = link(from, to);
-        send(link, arrival);
-        if (link.duplication > 0 && random.nextDouble() < link.duplication) {
+        send(link, onArrival);
+        if (link.duplicationProbability > 0 && random.nextDouble() < link.duplicationProbability) {
             coverage.count("message doubled");
-            send(link, arrival);
+            send(link, onArrival);
         }
     }
 
-    private void send(Link link, Runnable arrival) {
-        if (link.cut || (link.loss > 0 && random.nextDouble() < link.loss)) {
-            coverage.count(link.cut ? "message cut off" : "message lost");
+    private void send(Link link, Runnable onArrival) {
+        if (link.partitioned || (link.lossProbability > 0 && random.nextDouble() < link.lossProbability)) {
+            coverage.count(link.partitioned ? "message cut off" : "message lost");
             return;
         }
-        long delay = oneWayNanos + MIN_NANOS + (long) (random.nextDouble() * USUAL_NANOS);
-        if (link.extraNanos > 0) {
-            delay += (long) (random.nextDouble() * link.extraNanos);
+        long delay = oneWayNanos + MIN_LATENCY_NANOS + (long) (random.nextDouble() * JITTER_NANOS);
+        if (link.maxExtraDelayNanos > 0) {
+            delay += (long) (random.nextDouble() * link.maxExtraDelayNanos);
         }
-        time.after(delay, arrival);
+        time.schedule(delay, onArrival);
     }
 }

@@ -19,45 +19,46 @@ import java.util.function.Consumer;
 public final class SimStoreThread implements Scheduler, Executor {
     private static final int TASKS_PER_STALL = 300;
     private static final int READS_PER_STALL = 25;
-    private static final int LONGEST_STALL_MILLIS = 100;
+    private static final int MAX_STALL_MILLIS = 100;
     /** How long a node must be unresponsive before its peers can suspect it. */
     private static final long SILENCE_NANOS = 100_000_000;
     /** Stalls form a streak if they are at most this far apart, which is the time of a few disk operations. */
-    private static final long ROW_GAP_NANOS = 2_000_000;
+    private static final long STREAK_GAP_NANOS = 2_000_000;
 
     private static final int READS_PER_FAILURE = 4;
     private static final int WRITES_PER_REFUSAL = 3;
 
-    private final SimLoop process;
+    private final SimLoop loop;
     private final Random random;
     private final Coverage coverage;
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     /** Whether a task of the store thread is running. Table faults are injected only then. */
     private boolean isInTask;
-    private boolean stalls = true;
+
+    private boolean stallsEnabled = true;
     private long lastStallEndNanos;
     /** The total duration of the latest streak of stalls. */
-    private long rowNanos;
+    private long streakNanos;
     /** When the latest long streak reached {@link #SILENCE_NANOS}. */
     private long silentFromNanos;
 
     /** When that streak ends. */
     private long silentUntilNanos;
 
-    public SimStoreThread(SimLoop process, Random random, Coverage coverage) {
-        this.process = process;
+    public SimStoreThread(SimLoop loop, Random random, Coverage coverage) {
+        this.loop = loop;
         this.random = random;
         this.coverage = coverage;
     }
 
     /** Stops injecting stalls, two of which in a row can exceed a short peer timeout. */
-    public void endStalls() {
-        stalls = false;
+    public void disableStalls() {
+        stallsEnabled = false;
     }
 
     /** Whether a streak of stalls was long enough for peers to suspect the node, and lasted beyond the given time. */
     public boolean hasStalledLongSince(long nanos) {
-        return silentFromNanos <= process.nowNanos() && silentUntilNanos > nanos;
+        return silentFromNanos <= loop.nowNanos() && silentUntilNanos > nanos;
     }
 
     @Override
@@ -71,9 +72,9 @@ public final class SimStoreThread implements Scheduler, Executor {
     private void scheduleNext() {
         int stall = stallMillis(TASKS_PER_STALL, "store stalled");
         if (stall > 0) {
-            noteStall(stall * 1_000_000L);
+            recordStall(stall * 1_000_000L);
         }
-        process.after(stall, () -> {
+        loop.after(stall, () -> {
             Runnable task = tasks.remove();
             if (!tasks.isEmpty()) {
                 scheduleNext();
@@ -87,12 +88,12 @@ public final class SimStoreThread implements Scheduler, Executor {
         });
     }
 
-    private void noteStall(long nanos) {
-        long now = process.nowNanos();
-        rowNanos = nanos + (now - lastStallEndNanos <= ROW_GAP_NANOS ? rowNanos : 0);
+    private void recordStall(long nanos) {
+        long now = loop.nowNanos();
+        streakNanos = nanos + (now - lastStallEndNanos <= STREAK_GAP_NANOS ? streakNanos : 0);
         lastStallEndNanos = now + nanos;
-        if (rowNanos >= SILENCE_NANOS) {
-            silentFromNanos = lastStallEndNanos - (rowNanos - SILENCE_NANOS);
+        if (streakNanos >= SILENCE_NANOS) {
+            silentFromNanos = lastStallEndNanos - (streakNanos - SILENCE_NANOS);
             silentUntilNanos = lastStallEndNanos;
         }
     }
@@ -100,9 +101,9 @@ public final class SimStoreThread implements Scheduler, Executor {
     /**
      * Decides at random whether the current table call suffers the fault. Reads by checkers and prefetches never fail.
      *
-     * @param broken is called if the node keeps running after a failed read
+     * @param onViolation is called if the node keeps running after a failed read
      */
-    public boolean strikes(SimTable.Fault fault, Consumer<Violation> broken) {
+    public boolean tryInject(SimTable.Fault fault, Consumer<Violation> onViolation) {
         boolean isRead = fault == SimTable.Fault.FAILED_READ;
         if (!isInTask || random.nextInt(isRead ? READS_PER_FAILURE : WRITES_PER_REFUSAL) > 0) {
             return false;
@@ -110,25 +111,26 @@ public final class SimStoreThread implements Scheduler, Executor {
         coverage.count("table " + fault);
         if (isRead) {
             // This timer fires only if the process is still alive.
-            process.after(
-                    LONGEST_STALL_MILLIS,
-                    () -> broken.accept(new Violation(Promise.DAMAGE_IS_REPORTED, "a node outlived a failed read")));
+            loop.after(
+                    MAX_STALL_MILLIS,
+                    () -> onViolation.accept(
+                            new Violation(Promise.DAMAGE_IS_REPORTED, "a node outlived a failed read")));
         }
         return true;
     }
 
-    private int stallMillis(int rarity, String what) {
-        if (!stalls || random.nextInt(rarity) > 0) {
+    private int stallMillis(int oneIn, String coveragePoint) {
+        if (!stallsEnabled || random.nextInt(oneIn) > 0) {
             return 0;
         }
-        coverage.count(what);
-        return 1 + random.nextInt(LONGEST_STALL_MILLIS);
+        coverage.count(coveragePoint);
+        return 1 + random.nextInt(MAX_STALL_MILLIS);
     }
 
     @Override
     public Cancellable after(long delayMillis, Runnable task) {
         boolean[] cancelled = new boolean[1];
-        process.after(
+        loop.after(
                 delayMillis,
                 () -> execute(() -> {
                     if (!cancelled[0]) {
@@ -140,15 +142,16 @@ public final class SimStoreThread implements Scheduler, Executor {
 
     /** Returns the process's disk thread, with callbacks on the store thread. */
     public Background disk() {
-        return callingBack(process, Runnable::run);
+        return withCallbacksOnThisThread(loop, Runnable::run);
     }
 
     /** Returns the reader threads, whose reads can complete out of order. */
     public Background readers() {
-        return callingBack(process.kernel(), read -> process.after(stallMillis(READS_PER_STALL, "read stalled"), read));
+        return withCallbacksOnThisThread(
+                loop.kernel(), read -> loop.after(stallMillis(READS_PER_STALL, "read stalled"), read));
     }
 
-    private Background callingBack(Background threads, Executor start) {
+    private Background withCallbacksOnThisThread(Background threads, Executor start) {
         return new Background() {
             @Override
             public <T> void run(Work<T> work, Consumer<T> succeeded, Consumer<Throwable> failed) {

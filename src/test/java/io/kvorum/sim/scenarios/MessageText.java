@@ -87,14 +87,14 @@ final class MessageText {
                 case "/internal/coordinate" -> {
                     String key = ForwardCodec.decodeRequest(call.body().getBytes(), RULES, 0)
                             .key();
-                    yield ofAnswer(Future.succeededFuture(ForwardCodec.decodeAnswer(key, body)));
+                    yield ofWriteResponse(Future.succeededFuture(ForwardCodec.decodeResponse(key, body)));
                 }
                 case "/internal/topology" -> ofMembers(Topology.fromJson(body));
                 case "/internal/voters" -> ofReport(VoterCodec.report(body));
                 case "/internal/elect" -> VoterCodec.reply(body).granted() ? "Granted" : "Refused";
                 case "/internal/transfer" -> ofPage(TransferCodec.decodePage(body));
                 case "/internal/horizon" ->
-                    ofPurgeStatus(PeerCalls.PURGE_STATUS.answer().read(null, reply.body()));
+                    ofPurgeStatus(PeerCalls.PURGE_STATUS.response().read(null, reply.body()));
                 case "/internal/fetch" -> join(reply.body().toString().lines().toList(), MessageText::ofFetched);
                 case "/internal/purgeable", "/internal/purge" ->
                     join(
@@ -139,19 +139,19 @@ final class MessageText {
         return (write.isAdd()
                         ? "PATCH " + write.key() + " add=" + options.get(RequestFields.ADD)
                         : "PUT " + write.key() + " \"" + write.value().asText() + "\"")
-                + (options.says(RequestFields.IF_NONE_MATCH) ? ", If-None-Match: *" : "")
-                + (options.says(RequestFields.ID) ? ", id" : "")
-                + (options.says(RequestFields.FIRST) ? ", first" : "");
+                + (options.contains(RequestFields.IF_NONE_MATCH) ? ", If-None-Match: *" : "")
+                + (options.contains(RequestFields.ID) ? ", id" : "")
+                + (options.contains(RequestFields.FIRST) ? ", first" : "");
     }
 
-    static String ofAnswer(Future<WriteAnswer> answer) {
-        if (answer.succeeded()) {
-            return "200 " + ofValue(answer.result().versioned().last());
+    static String ofWriteResponse(Future<WriteAnswer> response) {
+        if (response.succeeded()) {
+            return "200 " + ofValue(response.result().versioned().last());
         }
-        if (answer.cause() instanceof KvorumException failure) {
+        if (response.cause() instanceof KvorumException failure) {
             return failure.code().status() + " " + failure.code().code();
         }
-        throw new AssertionError("A write failed without a code", answer.cause());
+        throw new AssertionError("A write failed without a code", response.cause());
     }
 
     static String ofState(Versioned state) {

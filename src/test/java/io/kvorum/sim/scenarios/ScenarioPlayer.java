@@ -1,6 +1,5 @@
 package io.kvorum.sim.scenarios;
 
-import io.kvorum.testing.Requests;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.request.ETags;
 import io.kvorum.request.RequestFields;
@@ -9,6 +8,7 @@ import io.kvorum.request.WriteRequest;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.moves.MoveScript;
+import io.kvorum.testing.Requests;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Value;
 import io.kvorum.version.WriteId;
@@ -50,16 +50,17 @@ import java.util.stream.IntStream;
  */
 final class ScenarioPlayer {
     /** The time that new nodes need to finish their initial gossip. */
-    private static final long INTRODUCED_MILLIS = 2_000;
+    private static final long INITIAL_GOSSIP_MILLIS = 2_000;
 
     private final Transcript transcript = new Transcript();
     /** The write id of each client that the scenario names. */
     private final Map<String, WriteId> ids = new HashMap<>();
     /** The files saved by the command {@code copy}, by node id. */
     private final Map<String, Map<String, byte[]>> copies = new HashMap<>();
+
     private MoveScript script;
     private SteppedNetwork network;
-    private int openRequests;
+    private int requestsInFlight;
 
     private ScenarioPlayer() {}
 
@@ -80,7 +81,7 @@ final class ScenarioPlayer {
     private void run(String command) {
         List<String> words = List.of(command.split(" "));
         switch (words.get(0)) {
-            case "cluster" -> found(Integer.parseInt(words.get(1)), words.contains("purging"));
+            case "cluster" -> bootstrap(Integer.parseInt(words.get(1)), words.contains("purging"));
             case "put", "add", "delete" -> write(List.of(command.split(" and ")));
             case "advance" -> advance(Long.parseLong(words.get(1).replace("ms", "")));
             case "start" -> script.launch(Integer.parseInt(words.get(1).replace("node", "")));
@@ -90,8 +91,8 @@ final class ScenarioPlayer {
             case "restore" -> node(words.get(1)).restore(copies.get(words.get(1)), false);
             case "follow" ->
                 network.follow(
-                        new FollowedNode(node(words.get(1)), Set.copyOf(words.subList(2, words.size())), transcript));
-            case "quietly" -> transcript.leaveOut(() -> run(command.substring("quietly ".length())));
+                        new NodeTracer(node(words.get(1)), Set.copyOf(words.subList(2, words.size())), transcript));
+            case "quietly" -> transcript.suppressOutput(() -> run(command.substring("quietly ".length())));
             case "await" -> network.drain(condition(words));
             case "deliver" -> network.deliverUntil(words.get(2));
             case "settle" -> settle(Integer.parseInt(words.get(1)));
@@ -105,9 +106,9 @@ final class ScenarioPlayer {
     }
 
     private void copy(SimNode node) {
-        copies.put(node.id(), node.backup());
+        copies.put(node.id(), node.copyFiles());
         transcript.output(node.id() + " is at incarnation "
-                + FollowedNode.ofIncarnation(node.process()
+                + NodeTracer.ofIncarnation(node.process()
                         .coordinator()
                         .members()
                         .incarnationMonitor()
@@ -121,15 +122,15 @@ final class ScenarioPlayer {
                 : script.cluster().running();
         return switch (words.get(1)) {
             case "cleanup" -> script.cluster()::haveAllCleanedUp;
-            case "removal" -> () -> nodes.stream().allMatch(node -> node.held(words.get(3)) == null);
+            case "removal" -> () -> nodes.stream().allMatch(node -> node.storedRecord(words.get(3)) == null);
             default -> throw new IllegalArgumentException("Unknown condition: " + words);
         };
     }
 
-    private void found(int nodes, boolean purges) {
+    private void bootstrap(int nodes, boolean purges) {
         script = purges ? MoveScript.purging(nodes) : MoveScript.of(nodes);
         network = new SteppedNetwork(script, transcript);
-        transcript.leaveOut(() -> advance(INTRODUCED_MILLIS));
+        transcript.suppressOutput(() -> advance(INITIAL_GOSSIP_MILLIS));
     }
 
     private void advance(long millis) {
@@ -144,9 +145,9 @@ final class ScenarioPlayer {
     private void write(List<String> commands) {
         for (String command : commands) {
             send(List.of(command.split(" ")));
-            script.pass(SteppedNetwork.STEP_MILLIS);
+            script.advance(SteppedNetwork.STEP_MILLIS);
         }
-        network.drain(() -> openRequests == 0);
+        network.drain(() -> requestsInFlight == 0);
     }
 
     private void send(List<String> words) {
@@ -159,19 +160,20 @@ final class ScenarioPlayer {
         long deadline = nanosIn(SimSettings.TIMEOUT_MILLIS);
         Value value = words.get(0).equals("put") ? Value.text(words.get(2)) : null;
         WriteRequest request = words.get(0).equals("add")
-                ? WriteRequest.patch(words.get(1), options.with(RequestFields.ADD, Long.valueOf(words.get(2))), deadline)
+                ? WriteRequest.patch(
+                        words.get(1), options.with(RequestFields.ADD, Long.valueOf(words.get(2))), deadline)
                 : Requests.write(words.get(1), value, options, deadline, false);
         transcript.message("client", node.id(), MessageText.ofWrite(request));
-        openRequests++;
+        requestsInFlight++;
         node.receive(
                 new CoordinatorMessages.Write(request),
                 SimSettings.TIMEOUT_MILLIS,
-                answer -> {
-                    openRequests--;
+                response -> {
+                    requestsInFlight--;
                     transcript.message(
                             node.id(),
                             "client",
-                            MessageText.ofAnswer(answer) + (words.contains("lost") ? " (lost)" : ""));
+                            MessageText.ofWriteResponse(response) + (words.contains("lost") ? " (lost)" : ""));
                 },
                 () -> {
                     throw new AssertionError(node.id() + " stopped during " + words);
@@ -194,13 +196,13 @@ final class ScenarioPlayer {
 
     private void settle(int nodes) {
         int[] members = IntStream.rangeClosed(1, nodes).toArray();
-        network.drain(() -> script.areAtRest(members));
+        network.drain(() -> script.areStable(members));
     }
 
     private void showReplicas(String key) {
         for (SimNode node : script.cluster().replicas(script.node(1).process().topology(), key)) {
-            transcript.output(
-                    node.id() + (node.isRunning() ? " holds " + MessageText.ofState(node.state(key)) : " is down"));
+            transcript.output(node.id()
+                    + (node.isRunning() ? " holds " + MessageText.ofState(node.storedState(key)) : " is down"));
         }
     }
 }

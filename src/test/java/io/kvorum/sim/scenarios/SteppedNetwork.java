@@ -28,49 +28,50 @@ final class SteppedNetwork {
     private final MoveScript script;
     private final Transcript transcript;
     /** The calls intercepted during this step. They are sorted by sender and receiver before they join the queue. */
-    private final List<Held> sentInThisStep = new ArrayList<>();
-    private final Deque<Held> queue = new ArrayDeque<>();
+    private final List<PendingCall> sentInThisStep = new ArrayList<>();
+
+    private final Deque<PendingCall> queue = new ArrayDeque<>();
     /** The gossip that is already in the transcript, as sender plus description. */
-    private final Set<String> said = new HashSet<>();
+    private final Set<String> seenGossip = new HashSet<>();
 
     /** The tracer of a single node, or null while the calls of all nodes are recorded. */
-    private FollowedNode followed;
+    private NodeTracer tracer;
 
-    private record Held(String from, String to, Wire.Call call, Runnable send) {}
+    private record PendingCall(String from, String to, Wire.Call call, Runnable send) {}
 
     SteppedNetwork(MoveScript script, Transcript transcript) {
         this.script = script;
         this.transcript = transcript;
-        script.cluster().network().holdBy(this::holds);
-        script.cluster().onReply(this::replied);
+        script.cluster().network().setInterceptor(this::intercept);
+        script.cluster().onReply(this::onReply);
     }
 
-    void follow(FollowedNode node) {
-        followed = node;
-        said.clear();
-        script.cluster().onBusMessage(node::asked);
+    void follow(NodeTracer node) {
+        tracer = node;
+        seenGossip.clear();
+        script.cluster().onBusMessage(node::onBusMessage);
         script.cluster().time().afterEachEvent(node::observe);
     }
 
     private boolean shows(String caller, Wire.Call call) {
-        return followed == null ? !BACKGROUND.contains(call.path()) : followed.shows(caller, MessageText.ofCall(call));
+        return tracer == null ? !BACKGROUND.contains(call.path()) : tracer.shows(caller, MessageText.ofCall(call));
     }
 
     /** Queues a call. Background calls bypass the queue unless a node is traced, because its trace depends on the order of pings. */
-    private boolean holds(String from, Wire.Call call, Runnable send) {
-        return (followed != null || !BACKGROUND.contains(call.path()))
-                && sentInThisStep.add(new Held(from, receiver(call), call, send));
+    private boolean intercept(String from, Wire.Call call, Runnable send) {
+        return (tracer != null || !BACKGROUND.contains(call.path()))
+                && sentInThisStep.add(new PendingCall(from, receiver(call), call, send));
     }
 
     private String receiver(Wire.Call call) {
         return script.cluster().nodeAt(call.address()).id();
     }
 
-    private void replied(Wire.Call call, Wire.Reply reply) {
+    private void onReply(Wire.Call call, Wire.Reply reply) {
         String caller = call.headers().get(InternalHeaders.NODE);
         String receiver = receiver(call);
-        if (followed != null && reply.header(InternalHeaders.INCARNATION) != null) {
-            followed.heard(receiver, caller, reply.header(InternalHeaders.KNOWS));
+        if (tracer != null && reply.header(InternalHeaders.INCARNATION) != null) {
+            tracer.onKnowsHeader(receiver, caller, reply.header(InternalHeaders.KNOWS));
         }
         if (!shows(caller, call)) {
             return;
@@ -78,8 +79,8 @@ final class SteppedNetwork {
         String response = MessageText.ofReply(call, reply);
         if (GOSSIP.contains(call.path())) {
             String request = MessageText.ofCall(call);
-            boolean isNewRequest = said.add(caller + request);
-            boolean isNewResponse = said.add(receiver + response);
+            boolean isNewRequest = seenGossip.add(caller + request);
+            boolean isNewResponse = seenGossip.add(receiver + response);
             if (!isNewRequest && !isNewResponse) {
                 return;
             }
@@ -99,30 +100,30 @@ final class SteppedNetwork {
                 !queue.isEmpty() && MessageText.ofCall(queue.peek().call()).startsWith(text));
     }
 
-    private void deliver(Held held) {
-        Wire.Call call = held.call();
-        if (followed != null && call.headers().get(InternalHeaders.INCARNATION) != null) {
-            followed.heard(held.from(), held.to(), call.headers().get(InternalHeaders.KNOWS));
+    private void deliver(PendingCall pending) {
+        Wire.Call call = pending.call();
+        if (tracer != null && call.headers().get(InternalHeaders.INCARNATION) != null) {
+            tracer.onKnowsHeader(pending.from(), pending.to(), call.headers().get(InternalHeaders.KNOWS));
         }
-        if (!GOSSIP.contains(call.path()) && shows(held.from(), call)) {
-            transcript.message(held.from(), held.to(), MessageText.ofCall(call));
+        if (!GOSSIP.contains(call.path()) && shows(pending.from(), call)) {
+            transcript.message(pending.from(), pending.to(), MessageText.ofCall(call));
         }
-        held.send().run();
+        pending.send().run();
     }
 
     private void stepUntil(BooleanSupplier condition) {
         for (int steps = 0; steps < MAX_STEPS; steps++) {
-            sentInThisStep.sort(Comparator.comparing(Held::from).thenComparing(Held::to));
+            sentInThisStep.sort(Comparator.comparing(PendingCall::from).thenComparing(PendingCall::to));
             queue.addAll(sentInThisStep);
             sentInThisStep.clear();
             if (condition.getAsBoolean()) {
                 return;
             }
-            Held next = queue.poll();
+            PendingCall next = queue.poll();
             if (next != null) {
                 deliver(next);
             }
-            script.pass(STEP_MILLIS);
+            script.advance(STEP_MILLIS);
         }
         throw new AssertionError("The last command does not end:\n" + transcript);
     }

@@ -24,7 +24,7 @@ final class Transcript {
     }
 
     /** Runs the action without recording its output. */
-    void leaveOut(Runnable action) {
+    void suppressOutput(Runnable action) {
         int before = lines.size();
         action.run();
         lines.subList(before, lines.size()).clear();

@@ -1,7 +1,7 @@
 package io.kvorum.sim.watch;
 
-import static io.kvorum.sim.watch.WatchedWrites.How.DELETE;
-import static io.kvorum.sim.watch.WatchedWrites.How.PUT;
+import static io.kvorum.sim.watch.WatchedWrites.WriteSpec.DELETE;
+import static io.kvorum.sim.watch.WatchedWrites.WriteSpec.PUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.CoordinatorMessages;
@@ -31,7 +31,7 @@ class KeyWatchSchedulesTest {
 
     private WatchScript script;
     private List<Integer> replicas;
-    private List<Integer> others;
+    private List<Integer> nonReplicas;
 
     private void start(int nodes, int spare) {
         Tuning asInProduction = new Tuning(BusyThresholds.DEFAULT, 2, Tuning.AMPLE_MEMORY, 0, ScanLimits.DEFAULT);
@@ -41,7 +41,7 @@ class KeyWatchSchedulesTest {
     private void use(WatchScript started) {
         script = started;
         replicas = replicasOf(KEY);
-        others = IntStream.rangeClosed(1, script.cluster().settings().nodes())
+        nonReplicas = IntStream.rangeClosed(1, script.cluster().settings().nodes())
                 .boxed()
                 .filter(node -> !replicas.contains(node))
                 .toList();
@@ -54,12 +54,12 @@ class KeyWatchSchedulesTest {
     }
 
     private SimFollower follow(String key, int at) {
-        SimFollower follower = script.follower(new WatchRequest(key, true, true, false, null));
+        SimFollower follower = script.newFollower(new WatchRequest(key, true, true, false, null));
         script.connect(follower, at);
         return follower;
     }
 
-    private void kill(List<Integer> nodes) {
+    private void crash(List<Integer> nodes) {
         for (int node : nodes) {
             script.node(node).losePower();
         }
@@ -69,14 +69,14 @@ class KeyWatchSchedulesTest {
     @ValueSource(booleans = {false, true})
     void key_is_followed_at_an_isolated_node_that_reaches_two_of_its_replicas(boolean isReserved) {
         start(7, 0);
-        int at = others.get(0);
+        int at = nonReplicas.get(0);
         SimFollower early = follow(KEY, at);
-        SimFollower ofPrefix = script.follow(at);
-        kill(others.subList(1, others.size()));
-        kill(replicas.subList(2, 3));
-        script.until("isolation", () -> script.node(at).process().diagnosis().confirmed() == Sickness.ISOLATED);
-        script.pass(WatchScript.MOVE_MILLIS);
-        assertThat(ofPrefix.isConnected()).isFalse();
+        SimFollower prefixFollower = script.follow(at);
+        crash(nonReplicas.subList(1, nonReplicas.size()));
+        crash(replicas.subList(2, 3));
+        script.await("isolation", () -> script.node(at).process().diagnosis().confirmed() == Sickness.ISOLATED);
+        script.advance(WatchScript.STEP_MILLIS);
+        assertThat(prefixFollower.isConnected()).isFalse();
 
         script.write(at, KEY, isReserved ? PUT.conditionally() : PUT);
         assertThat(script.changes(early, 8_000)).containsExactly("put a/key=1");
@@ -91,28 +91,28 @@ class KeyWatchSchedulesTest {
     void watch_of_a_key_ends_when_two_of_its_replicas_are_dead() {
         start(6, 0);
         SimFollower follower = follow(KEY, replicas.get(0));
-        kill(replicas.subList(1, 3));
-        script.until("the end of the stream", () -> !follower.isConnected());
+        crash(replicas.subList(1, 3));
+        script.await("the end of the stream", () -> !follower.isConnected());
 
         assertThat(follower.lastFailure()).contains(FailureCode.READ_QUORUM_UNAVAILABLE);
     }
 
     @Test
-    void follower_resumes_beside_dead_nodes_with_an_id_that_names_all_members() {
+    void follower_resumes_despite_dead_nodes_with_an_id_that_names_all_members() {
         start(6, 0);
         SimFollower follower = follow(KEY, replicas.get(0));
-        SimFollower ofPrefix = script.follow(replicas.get(0));
-        follower.leave();
-        follower.adoptPositionsOf(ofPrefix);
-        assertThat(follower.id()).hasSameSizeAs(ofPrefix.id());
-        kill(others.subList(0, 2));
+        SimFollower prefixFollower = script.follow(replicas.get(0));
+        follower.disconnect();
+        follower.adoptPositionsOf(prefixFollower);
+        assertThat(follower.lastEventId()).hasSameSizeAs(prefixFollower.lastEventId());
+        crash(nonReplicas.subList(0, 2));
         script.write(replicas.get(0), KEY, PUT);
 
-        assertThat(script.connect(follower, others.get(2))).containsExactly("put a/key=1", "synced");
+        assertThat(script.connect(follower, nonReplicas.get(2))).containsExactly("put a/key=1", "synced");
     }
 
     @Test
-    void follower_hears_the_replica_that_an_immediate_join_gave_its_key() {
+    void follower_receives_writes_from_a_replica_added_by_an_immediate_join() {
         start(5, 1);
         String key = keyThatNode6Gains();
         SimFollower follower = follow(key, 1);
@@ -120,7 +120,7 @@ class KeyWatchSchedulesTest {
         script.join(6);
         script.write(1, key, PUT);
         script.start(6);
-        script.until("the transfer", () -> !script.node(6).process().isReceiving());
+        script.await("the transfer", () -> !script.node(6).process().isReceiving());
         assertThat(script.changes(follower, 2_000)).containsExactly("put " + key + "=1");
         script.writeOnly(6, key, DELETE);
 
@@ -136,16 +136,17 @@ class KeyWatchSchedulesTest {
         script.start(6);
         List<Integer> staying =
                 replicasOf(key).stream().filter(node -> node != 6).toList();
-        kill(staying.subList(0, 1));
-        SimFollower follower = script.follower(new WatchRequest(key, true, true, false, null));
+        crash(staying.subList(0, 1));
+        SimFollower follower = script.newFollower(new WatchRequest(key, true, true, false, null));
         follower.connect(script.node(staying.get(1)));
-        script.until("the end of the stream", () -> !follower.isConnected());
+        script.await("the end of the stream", () -> !follower.isConnected());
 
-        assertThat(follower.takeHeard()).containsExactly("stale");
+        assertThat(follower.drainEvents()).containsExactly("stale");
     }
 
     private String keyThatNode6Gains() {
-        Layout before = script.ask(1, new CoordinatorMessages.GetCluster()).layout();
+        Layout before =
+                script.requestOrFail(1, new CoordinatorMessages.GetCluster()).layout();
         List<String> all = script.cluster().nodes().stream().map(SimNode::id).toList();
         Ring after = before.ring().placement().ring(0, new RingMembers(all));
         return IntStream.range(0, 1_000)
@@ -156,27 +157,28 @@ class KeyWatchSchedulesTest {
     }
 
     @Test
-    void view_that_closes_leaves_the_polls_that_another_one_needs_and_ends_the_others() {
+    void closing_a_view_stops_only_the_polls_that_no_other_view_needs() {
         start(6, 0);
-        int at = others.get(0);
+        int at = nonReplicas.get(0);
         SimFollower follower = follow(KEY, at);
-        long polls = pollsAtRest();
+        long polls = countIdlePolls();
         String other = IntStream.range(0, 1_000)
                 .mapToObj(i -> KEY + i)
-                .filter(key -> replicasOf(key).containsAll(List.of(replicas.get(0), others.get(1), others.get(2))))
+                .filter(key ->
+                        replicasOf(key).containsAll(List.of(replicas.get(0), nonReplicas.get(1), nonReplicas.get(2))))
                 .findFirst()
                 .orElseThrow();
-        follow(other, at).leave();
-        script.pass(4_000);
+        follow(other, at).disconnect();
+        script.advance(4_000);
 
-        assertThat(pollsAtRest()).isBetween(polls - 3, polls + 3);
+        assertThat(countIdlePolls()).isBetween(polls - 3, polls + 3);
         script.writeOnly(replicas.get(0), KEY, PUT);
         assertThat(script.changes(follower, 100)).containsExactly("put a/key=1");
     }
 
-    private long pollsAtRest() {
+    private long countIdlePolls() {
         long before = script.cluster().calls("poll");
-        script.pass(2_000);
+        script.advance(2_000);
         return script.cluster().calls("poll") - before;
     }
 
@@ -185,19 +187,19 @@ class KeyWatchSchedulesTest {
 
     private Cost costOfLongPoll(int nodes) {
         use(WatchScript.withoutVoters(nodes));
-        SimFollower follower = follow(KEY, others.get(0));
+        SimFollower follower = follow(KEY, nonReplicas.get(0));
         script.write(replicas.get(0), KEY, PUT);
-        script.untilShown(follower, KEY, 1);
-        script.pass(1_000);
+        script.awaitMirrored(follower, KEY, 1);
+        script.advance(1_000);
         Cost cost = new Cost(
                 script.cluster().calls("subscribe"),
                 script.cluster().calls("poll"),
-                follower.id().length());
+                follower.lastEventId().length());
         System.out.println("A long poll at " + nodes + " nodes: " + cost);
         return cost;
     }
 
-    private void requireCostOfSixNodes(int nodes) {
+    private void assertCostsSameAsAtSixNodes(int nodes) {
         Cost small = costOfLongPoll(6);
         Cost large = costOfLongPoll(nodes);
 
@@ -208,19 +210,19 @@ class KeyWatchSchedulesTest {
 
     @Test
     void long_poll_costs_the_same_at_9_nodes_as_at_6() {
-        requireCostOfSixNodes(9);
+        assertCostsSameAsAtSixNodes(9);
     }
 
     @Test
     @Tag("long")
     void long_poll_costs_the_same_at_48_nodes_as_at_6() {
-        requireCostOfSixNodes(48);
+        assertCostsSameAsAtSixNodes(48);
     }
 
     @Test
     @Tag("long")
     @Tag("full")
     void long_poll_costs_the_same_at_100_nodes_as_at_6() {
-        requireCostOfSixNodes(100);
+        assertCostsSameAsAtSixNodes(100);
     }
 }

@@ -1,9 +1,8 @@
 package io.kvorum.sim.watch;
 
-import static io.kvorum.sim.watch.WatchedWrites.How.PUT;
+import static io.kvorum.sim.watch.WatchedWrites.WriteSpec.PUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Optional;
 import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.cluster.NodeHealth.Diagnosis;
@@ -24,6 +23,7 @@ import io.kvorum.sim.cluster.Tuning;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
@@ -55,17 +55,17 @@ class SickNodeSchedulesTest {
         return script.node(1).clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
     }
 
-    private <A> Future<A> begin(BusMessage<A> question) {
-        return script.node(1).process().request(question, TIMEOUT_MILLIS);
+    private <A> Future<A> send(BusMessage<A> message) {
+        return script.node(1).process().request(message, TIMEOUT_MILLIS);
     }
 
     private Future<ListAnswer> list() {
         RequestOptions options = RequestOptions.NONE.with(RequestFields.VALUES, true);
-        return begin(new CoordinatorMessages.ListKeys(new ListRequest(options, null, 100, deadline())));
+        return send(new CoordinatorMessages.ListKeys(new ListRequest(options, null, 100, deadline())));
     }
 
     private Future<?> read() {
-        return begin(new CoordinatorMessages.Read(new ReadRequest(KEY, RequestOptions.NONE, deadline())));
+        return send(new CoordinatorMessages.Read(new ReadRequest(KEY, RequestOptions.NONE, deadline())));
     }
 
     private Diagnosis diagnosis(int node) {
@@ -79,65 +79,65 @@ class SickNodeSchedulesTest {
         script.node(frozen).pause();
         Future<?> list = list();
         Future<?> read = read();
-        SimFollower follower = script.follower(new WatchRequest("b/", false, true, false, null));
+        SimFollower follower = script.newFollower(new WatchRequest("b/", false, true, false, null));
         follower.connect(script.node(1));
-        script.pass(PROMPT_MILLIS);
+        script.advance(PROMPT_MILLIS);
 
         assertThat(list.succeeded()).isTrue();
         assertThat(read.succeeded()).isTrue();
-        assertThat(follower.takeHeard()).contains("synced");
+        assertThat(follower.drainEvents()).contains("synced");
     }
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void list_does_not_wait_for_values_from_a_peer_that_froze_after_it_named_them(int frozen) {
+    void list_does_not_wait_for_values_from_a_peer_that_froze_after_listing_their_keys(int frozen) {
         start(5, 0);
         for (int i = 0; i < 30; i++) {
             script.writeAll(1, KEY + i, PUT);
         }
         script.drop(".>" + frozen + " (?!keys).*");
         Future<ListAnswer> list = list();
-        script.pass(PROMPT_MILLIS);
+        script.advance(PROMPT_MILLIS);
 
         assertThat(list.succeeded()).isTrue();
         assertThat(list.result().entries()).hasSize(31);
     }
 
     @Test
-    void isolated_node_says_so_ends_its_watches_and_lists_and_then_refuses_at_once() {
+    void isolated_node_reports_its_isolation_ends_its_watches_and_lists_and_then_fails_fast() {
         start(3, 0);
-        script.pass(30_000);
+        script.advance(30_000);
         SimFollower follower = script.follow(1);
         script.drop("1>. .*|.>1 .*");
         Future<?> list = list();
-        script.pass(1_800);
+        script.advance(1_800);
 
         assertThat(diagnosis(1)).isEqualTo(new Diagnosis(Sickness.ISOLATED, Sickness.ISOLATED, true));
         assertThat(diagnosis(2)).isEqualTo(Diagnosis.HEALTHY);
-        assertThat(follower.takeHeard()).containsExactly("stale");
+        assertThat(follower.drainEvents()).containsExactly("stale");
         assertThat(list.failed()).isTrue();
         for (int i = 0; i < 100; i++) {
             Future<?> read = read();
-            script.pass(WatchScript.MOVE_MILLIS);
+            script.advance(WatchScript.STEP_MILLIS);
             assertThat(read.failed()).isTrue();
         }
 
         script.drop("");
-        script.until("the recovery", () -> diagnosis(1).equals(Diagnosis.HEALTHY));
+        script.await("the recovery", () -> diagnosis(1).equals(Diagnosis.HEALTHY));
     }
 
     @Test
-    void hung_disk_stays_named_and_sheds_traffic() {
+    void node_with_a_hung_disk_keeps_reporting_it_and_sheds_traffic() {
         start(3, 0);
         script.node(3).slowDisk(TimeUnit.HOURS.toNanos(1));
         script.write(1, KEY, PUT);
-        script.pass(3_000);
+        script.advance(3_000);
 
         for (int second = 0; second < 10; second++) {
             assertThat(diagnosis(3)).isEqualTo(new Diagnosis(Sickness.DISK_HUNG, Sickness.DISK_HUNG, true));
             assertThat(diagnosis(1)).isEqualTo(Diagnosis.HEALTHY);
             script.write(1, KEY, PUT);
-            script.pass(1_000);
+            script.advance(1_000);
         }
     }
 
@@ -147,12 +147,13 @@ class SickNodeSchedulesTest {
         start(3, diskPercent);
         AtomicReference<String> reason = new AtomicReference<>();
         WriteRequest late = WriteRequest.put("order", Value.text("pending"), RequestOptions.NONE, deadline());
-        Future<?> write = begin(new CoordinatorMessages.Write(late.unless(() -> Optional.ofNullable(reason.get()))));
+        Future<?> write =
+                send(new CoordinatorMessages.Write(late.withAbandonment(() -> Optional.ofNullable(reason.get()))));
         reason.set("The caller has left");
-        script.until("the response", write::isComplete);
+        script.await("the response", write::isComplete);
 
         assertThat(ReplicaFailures.is(write.cause(), FailureCode.DEADLINE_EXPIRED))
                 .isTrue();
-        assertThat(script.cluster().nodes()).allMatch(node -> node.held("order") == null);
+        assertThat(script.cluster().nodes()).allMatch(node -> node.storedRecord("order") == null);
     }
 }

@@ -28,44 +28,47 @@ import java.util.stream.Collectors;
 
 /**
  * A simulated watch client. It connects to one node at a time, polls for events, and passes them to its
- * {@link MirrorJudge}. After a reconnect it resumes from its last event id.
+ * {@link MirrorChecker}. After a reconnect it resumes from its last event id.
  */
 public final class SimFollower {
     private static final long MILLI = 1_000_000;
     /** A node must send {@code synced}, {@code stale} or {@code error} at least this often. */
-    private static final long SILENCE_NANOS = 5_010 * MILLI;
+    private static final long MAX_SILENCE_NANOS = 5_010 * MILLI;
+
     private static final long TIMEOUT_MILLIS = 15_000;
-    private static final long HOP_NANOS = 100_000;
+    private static final long LATENCY_NANOS = 100_000;
 
     private final SimCluster cluster;
     private final String name;
     private final WatchRequest request;
-    private final MirrorJudge judge;
-    /** The events received since the last {@link #takeHeard}. */
-    private final List<String> heard = new ArrayList<>();
-    private Predicate<WatchEvent> breaksAfter = event -> false;
+    private final MirrorChecker checker;
+    /** The events received since the last {@link #drainEvents}. */
+    private final List<String> received = new ArrayList<>();
+
+    private Predicate<WatchEvent> disconnectsAfter = event -> false;
     /** False after {@link #expectLosses}. */
-    private boolean isJudged = true;
+    private boolean hasStrictChecks = true;
+
     private boolean isPaused;
-    private String id;
+    private String lastEventId;
     private long syncedNanos = -1;
     private FailureCode lastFailure;
     /** The current connection, or null while disconnected. */
-    private Stream stream;
+    private Connection connection;
 
     public SimFollower(SimCluster cluster, WatchedWrites writes, String name, WatchRequest request) {
         this.cluster = cluster;
         this.name = name;
         this.request = request;
-        this.judge = new MirrorJudge(cluster, writes, name, filter());
+        this.checker = new MirrorChecker(cluster, writes, name, filter());
     }
 
-    public MirrorJudge mirror() {
-        return judge;
+    public MirrorChecker mirror() {
+        return checker;
     }
 
     boolean isConnected() {
-        return stream != null;
+        return connection != null;
     }
 
     /** Returns when the last {@code synced} arrived, or a negative number if none has. */
@@ -74,8 +77,8 @@ public final class SimFollower {
     }
 
     /** Returns the event id to resume from, or null if there is none yet. */
-    String id() {
-        return id;
+    String lastEventId() {
+        return lastEventId;
     }
 
     /**
@@ -83,7 +86,7 @@ public final class SimFollower {
      * id for a single key listed all members, like that for a prefix.
      */
     void adoptPositionsOf(SimFollower other) {
-        id = WatchId.decode(other.id, other.filter()).encode(filter());
+        lastEventId = WatchId.decode(other.lastEventId, other.filter()).encode(filter());
     }
 
     private KeyFilter filter() {
@@ -99,20 +102,20 @@ public final class SimFollower {
      * Returns the events since the last call, such as {@code put a/1=2} for the second write of {@code a/1}.
      * Consecutive {@code synced} or {@code stale} events are collapsed into one.
      */
-    public List<String> takeHeard() {
-        List<String> taken = List.copyOf(heard);
-        heard.clear();
-        return taken;
+    public List<String> drainEvents() {
+        List<String> drained = List.copyOf(received);
+        received.clear();
+        return drained;
     }
 
     /** Disconnects after each event that matches the predicate. */
-    void breakAfter(Predicate<WatchEvent> test) {
-        breaksAfter = test;
+    void disconnectAfter(Predicate<WatchEvent> test) {
+        disconnectsAfter = test;
     }
 
     /** Turns off the checks of event order and of {@code synced}, for runs that may lose acknowledged writes. */
     void expectLosses() {
-        isJudged = false;
+        hasStrictChecks = false;
     }
 
     /** Stops polling until {@link #resume}. */
@@ -121,30 +124,30 @@ public final class SimFollower {
     }
 
     void resume() {
-        if (isPaused && stream != null) {
-            stream.signalledNanos = now();
+        if (isPaused && connection != null) {
+            connection.lastHeartbeatNanos = now();
         }
         isPaused = false;
-        if (stream != null) {
-            stream.pull();
+        if (connection != null) {
+            connection.poll();
         }
     }
 
     /** Connects to this node, and resumes from the last event id. */
     public void connect(SimNode node) {
-        leave();
+        disconnect();
         if (node.isRunning()) {
             cluster.log(() -> name + " connects to " + node.id() + " with " + request);
-            stream = new Stream(node);
-            stream.open();
+            connection = new Connection(node);
+            connection.open();
         }
     }
 
-    public void leave() {
-        Stream left = stream;
-        stream = null;
-        if (left != null) {
-            left.close();
+    public void disconnect() {
+        Connection previous = connection;
+        connection = null;
+        if (previous != null) {
+            previous.close();
         }
     }
 
@@ -152,71 +155,72 @@ public final class SimFollower {
         return cluster.time().nowNanos();
     }
 
-    private void note(String event) {
+    private void recordEvent(String event) {
         cluster.log(() -> name + " hears " + event);
         cluster.time().trace(event, name.hashCode());
         cluster.coverage().count("follower heard " + event.split(" ", 2)[0]);
-        if (heard.isEmpty()
+        if (received.isEmpty()
                 || event.contains(" ")
-                || !heard.get(heard.size() - 1).equals(event)) {
-            heard.add(event);
+                || !received.get(received.size() - 1).equals(event)) {
+            received.add(event);
         }
     }
 
-    private void failed(Throwable failure) {
+    private void onFailure(Throwable failure) {
         cluster.log(() -> name + " is told: " + failure.getMessage());
         lastFailure = failure instanceof KvorumException known ? known.code() : FailureCode.INTERNAL;
         cluster.coverage().count("follower told " + lastFailure.code());
         if (lastFailure == FailureCode.INTERNAL || lastFailure == FailureCode.INVALID_REQUEST) {
-            cluster.broken(new Violation(Promise.NO_SURPRISE, name + " heard " + failure, failure));
+            cluster.reportViolation(new Violation(Promise.NO_SURPRISE, name + " heard " + failure, failure));
         }
     }
 
-    private void put(ListEntry entry) {
+    private void onPut(ListEntry entry) {
         List<Integer> numbers = entry.values().stream().map(ListedValue::bytes).toList();
-        note("put " + entry.key() + "="
+        recordEvent("put " + entry.key() + "="
                 + numbers.stream().sorted().map(String::valueOf).collect(Collectors.joining("+")));
-        boolean isAsAsked = request.values()
+        boolean matchesRequest = request.values()
                 ? entry.versioned().values().stream()
                         .map(WatchedWrites::numberOf)
                         .toList()
                         .equals(numbers)
                 : entry.versioned() == null;
-        if (!isAsAsked) {
-            cluster.broken(new Violation(Promise.NO_VALUE_OUT_OF_NOWHERE, name + " heard " + entry));
+        if (!matchesRequest) {
+            cluster.reportViolation(new Violation(Promise.NO_VALUE_OUT_OF_NOWHERE, name + " heard " + entry));
         }
         if (numbers.size() > 1) {
             cluster.coverage().count("follower heard siblings");
         }
-        judge.changed(entry.key(), entry.values());
+        checker.onChange(entry.key(), entry.values());
     }
 
     /** One connection to one incarnation of a node. */
-    private final class Stream {
+    private final class Connection {
         private final SimNode node;
         private final SimProcess incarnation;
-        private final long cameNanos = now();
+        private final long connectedNanos = now();
         /** True from connecting with an event id until the first {@code resync} or {@code synced}. */
-        private boolean resumes = id != null;
+        private boolean isResuming = lastEventId != null;
         /** The number that the node assigned to this follower, or 0 until it has responded. */
-        private long number;
-        private boolean isPulling;
-        /** The time from which {@link #SILENCE_NANOS} is measured. */
-        private long signalledNanos;
+        private long followerNumber;
 
-        Stream(SimNode node) {
+        private boolean isPolling;
+        /** The time from which {@link #MAX_SILENCE_NANOS} is measured. */
+        private long lastHeartbeatNanos;
+
+        Connection(SimNode node) {
             this.node = node;
             this.incarnation = node.process();
         }
 
         void open() {
-            WatchRequest since =
-                    new WatchRequest(request.prefix(), request.exact(), request.state(), request.values(), id);
-            ask(new Follow(since), follower -> {
-                number = follower;
-                signalledNanos = now();
-                if (stream == this) {
-                    pull();
+            WatchRequest resumeRequest =
+                    new WatchRequest(request.prefix(), request.exact(), request.state(), request.values(), lastEventId);
+            send(new Follow(resumeRequest), follower -> {
+                followerNumber = follower;
+                lastHeartbeatNanos = now();
+                if (connection == this) {
+                    poll();
                 } else {
                     close();
                 }
@@ -224,117 +228,120 @@ public final class SimFollower {
         }
 
         void close() {
-            if (number != 0 && node.process() == incarnation) {
-                node.receive(new Unfollow(number), TIMEOUT_MILLIS, done -> {}, () -> {});
+            if (followerNumber != 0 && node.process() == incarnation) {
+                node.receive(new Unfollow(followerNumber), TIMEOUT_MILLIS, done -> {}, () -> {});
             }
         }
 
-        void pull() {
-            if (stream == this && number != 0 && !isPaused && !isPulling) {
-                isPulling = true;
-                long askedNanos = now();
-                ask(new NextEvents(number), events -> take(events, askedNanos));
+        void poll() {
+            if (connection == this && followerNumber != 0 && !isPaused && !isPolling) {
+                isPolling = true;
+                long polledNanos = now();
+                send(new NextEvents(followerNumber), events -> handle(events, polledNanos));
             }
         }
 
-        private <A> void ask(BusMessage<A> question, Consumer<A> answered) {
+        private <A> void send(BusMessage<A> message, Consumer<A> onResponse) {
             if (node.process() != incarnation) {
-                end();
+                disconnectIfCurrent();
                 return;
             }
             // A node that loses power does not reset its connections, so only a timeout ends the wait.
-            SimTime.Cancel timeout = cluster.time().after(TIMEOUT_MILLIS * MILLI, () -> {
-                requireNoSilence();
-                end();
+            SimTime.Timer timeout = cluster.time().schedule(TIMEOUT_MILLIS * MILLI, () -> {
+                checkHeartbeat();
+                disconnectIfCurrent();
             });
             node.receive(
-                    question,
+                    message,
                     TIMEOUT_MILLIS,
-                    answer -> cluster.time().after(HOP_NANOS, () -> {
+                    response -> cluster.time().schedule(LATENCY_NANOS, () -> {
                         timeout.cancel();
-                        if (answer.succeeded()) {
-                            answered.accept(answer.result());
+                        if (response.succeeded()) {
+                            onResponse.accept(response.result());
                         } else {
-                            failed(answer.cause());
-                            end();
+                            onFailure(response.cause());
+                            disconnectIfCurrent();
                         }
                     }),
-                    this::end);
+                    this::disconnectIfCurrent);
         }
 
-        private void end() {
-            if (stream == this) {
-                leave();
+        private void disconnectIfCurrent() {
+            if (connection == this) {
+                disconnect();
             }
         }
 
-        private void requireNoSilence() {
-            boolean isExcused =
-                    stream != this || isPaused || node.process() != incarnation || node.wasPausedSince(signalledNanos);
-            if (!isExcused && now() - signalledNanos > SILENCE_NANOS) {
-                cluster.broken(new Violation(
+        private void checkHeartbeat() {
+            boolean isExempt = connection != this
+                    || isPaused
+                    || node.process() != incarnation
+                    || node.wasPausedSince(lastHeartbeatNanos);
+            if (!isExempt && now() - lastHeartbeatNanos > MAX_SILENCE_NANOS) {
+                cluster.reportViolation(new Violation(
                         Promise.NEVER_SILENT,
-                        name + " waited " + (now() - signalledNanos) / MILLI + " ms at " + node.id()));
+                        name + " waited " + (now() - lastHeartbeatNanos) / MILLI + " ms at " + node.id()));
             }
         }
 
-        private void take(WatchEvents events, long askedNanos) {
-            isPulling = false;
-            requireNoSilence();
+        private void handle(WatchEvents events, long polledNanos) {
+            isPolling = false;
+            checkHeartbeat();
             for (WatchEvent event : events.events()) {
-                if (stream != this) {
+                if (connection != this) {
                     return;
                 }
-                take(event, askedNanos);
-                if (breaksAfter.test(event)) {
-                    end();
+                handle(event, polledNanos);
+                if (disconnectsAfter.test(event)) {
+                    disconnectIfCurrent();
                 }
             }
             if (events.last()) {
-                end();
+                disconnectIfCurrent();
             }
-            pull();
+            poll();
         }
 
-        private void take(WatchEvent event, long askedNanos) {
-            id = event.id() == null ? id : event.id();
+        private void handle(WatchEvent event, long polledNanos) {
+            lastEventId = event.id() == null ? lastEventId : event.id();
             // Reads guarantee nothing with an outdated member list, or while the loss of a disk is undetected.
-            boolean isStrict = isJudged && cluster.knowsNewestMembers(node) && !cluster.mayMissLoss();
+            boolean isStrict = hasStrictChecks && cluster.hasLatestTopology(node) && !cluster.mayHaveUndetectedLoss();
             if (!isStrict) {
-                judge.forgetPast();
+                checker.clearHistories();
             }
             if (event instanceof WatchEvent.Put put) {
-                put(put.entry());
+                onPut(put.entry());
             } else if (event instanceof WatchEvent.Delete delete) {
-                note("delete " + delete.key());
-                judge.changed(delete.key(), List.of());
+                recordEvent("delete " + delete.key());
+                checker.onChange(delete.key(), List.of());
             } else if (event instanceof WatchEvent.Expire expire) {
-                note("expire " + expire.key());
-                judge.changed(expire.key(), List.of());
+                recordEvent("expire " + expire.key());
+                checker.onChange(expire.key(), List.of());
             } else if (event instanceof WatchEvent.Resync) {
-                note("resync");
-                resumes = false;
-                judge.resync();
+                recordEvent("resync");
+                isResuming = false;
+                checker.onResync();
             } else if (event instanceof WatchEvent.Synced synced) {
-                synced(synced, askedNanos, isStrict);
+                onSynced(synced, polledNanos, isStrict);
             } else {
-                note(event instanceof WatchEvent.Stale ? "stale" : "error");
-                failed(event instanceof WatchEvent.Stale stale ? stale.cause() : ((WatchEvent.Failed) event).cause());
-                signalledNanos = now();
+                recordEvent(event instanceof WatchEvent.Stale ? "stale" : "error");
+                onFailure(
+                        event instanceof WatchEvent.Stale stale ? stale.cause() : ((WatchEvent.Failed) event).cause());
+                lastHeartbeatNanos = now();
             }
         }
 
-        private void synced(WatchEvent.Synced synced, long askedNanos, boolean isStrict) {
-            note("synced");
-            if (resumes) {
+        private void onSynced(WatchEvent.Synced synced, long polledNanos, boolean isStrict) {
+            recordEvent("synced");
+            if (isResuming) {
                 cluster.coverage().count("follower resumed without resync");
-                resumes = false;
+                isResuming = false;
             }
-            signalledNanos = now();
+            lastHeartbeatNanos = now();
             syncedNanos = now();
-            judge.synced();
+            checker.onSynced();
             if (isStrict) {
-                judge.requireSynced(synced, cameNanos, askedNanos);
+                checker.checkSynced(synced, connectedNanos, polledNanos);
             }
         }
     }

@@ -1,12 +1,12 @@
 package io.kvorum.sim.watch;
 
 import static io.kvorum.sim.watch.WatchScript.PREFIX;
-import static io.kvorum.sim.watch.WatchedWrites.How.DELETE;
-import static io.kvorum.sim.watch.WatchedWrites.How.PUT;
+import static io.kvorum.sim.watch.WatchedWrites.WriteSpec.DELETE;
+import static io.kvorum.sim.watch.WatchedWrites.WriteSpec.PUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.request.WatchRequest;
-import io.kvorum.sim.watch.WatchedWrites.How;
+import io.kvorum.sim.watch.WatchedWrites.WriteSpec;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -19,10 +19,10 @@ class WatchEventsTest {
     private final WatchScript script = new WatchScript();
 
     @Test
-    void follower_hears_the_state_and_then_puts_deletes_and_ends() {
+    void follower_receives_the_state_and_then_puts_deletes_and_expiries() {
         script.writeAll(1, "a/1", PUT);
         script.writeAll(1, "b/1", PUT);
-        SimFollower follower = script.follower(new WatchRequest(PREFIX, false, true, true, null));
+        SimFollower follower = script.newFollower(new WatchRequest(PREFIX, false, true, true, null));
 
         assertThat(script.connect(follower, 2)).containsExactly("resync", "put a/1=1", "synced");
         script.writeAll(3, "a/2", PUT.ttl(300));
@@ -34,7 +34,7 @@ class WatchEventsTest {
 
     @Test
     void event_costs_one_poll_of_each_peer_and_no_read() {
-        SimFollower follower = script.follower(new WatchRequest(PREFIX, false, true, true, null));
+        SimFollower follower = script.newFollower(new WatchRequest(PREFIX, false, true, true, null));
         script.connect(follower, 2);
 
         assertThat(callsOfEvent(follower, PUT, "put a/1=1")).isEqualTo(Map.of("replicate", 2L, "poll", 2L));
@@ -42,11 +42,11 @@ class WatchEventsTest {
         assertThat(callsOfEvent(follower, DELETE, "delete a/1")).isEqualTo(Map.of("replicate", 2L, "poll", 2L));
     }
 
-    private Map<String, Long> callsOfEvent(SimFollower follower, How how, String event) {
+    private Map<String, Long> callsOfEvent(SimFollower follower, WriteSpec spec, String event) {
         Map<String, Long> calls = new HashMap<>();
         Stream.of("replicate", "poll", "fetch", "vote")
                 .forEach(path -> calls.put(path, script.cluster().calls(path)));
-        script.write(1, "a/1", how);
+        script.write(1, "a/1", spec);
         assertThat(script.changes(follower, 50)).containsExactly(event);
         calls.replaceAll((path, before) -> script.cluster().calls(path) - before);
         calls.values().removeIf(count -> count == 0);
@@ -56,7 +56,7 @@ class WatchEventsTest {
     @Test
     void follower_without_state_begins_at_synced() {
         script.writeAll(1, "a/1", PUT);
-        SimFollower follower = script.follower(new WatchRequest(PREFIX, false, false, false, null));
+        SimFollower follower = script.newFollower(new WatchRequest(PREFIX, false, false, false, null));
 
         assertThat(script.connect(follower, 2)).containsExactly("synced");
         script.writeAll(1, "a/1", PUT);
@@ -65,29 +65,29 @@ class WatchEventsTest {
 
     @Test
     void follower_without_state_has_an_id_before_its_first_change() {
-        SimFollower follower = script.follower(new WatchRequest(PREFIX, false, false, false, null));
+        SimFollower follower = script.newFollower(new WatchRequest(PREFIX, false, false, false, null));
         follower.pause();
         follower.connect(script.node(2));
-        script.pass(WatchScript.MOVE_MILLIS);
+        script.advance(WatchScript.STEP_MILLIS);
         script.writeAll(1, "a/1", PUT);
         follower.resume();
 
-        assertThat(script.untilSynced(follower)).startsWith("synced", "put a/1=1");
+        assertThat(script.awaitSynced(follower)).startsWith("synced", "put a/1=1");
     }
 
     @Test
     void values_are_read_for_a_follower_that_joins_a_view_without_them() {
         script.writeAll(1, "a/1", PUT);
         script.follow(1);
-        SimFollower follower = script.follower(new WatchRequest(PREFIX, false, true, true, null));
+        SimFollower follower = script.newFollower(new WatchRequest(PREFIX, false, true, true, null));
 
         assertThat(script.connect(follower, 1)).containsExactly("resync", "put a/1=1", "synced");
     }
 
     @Test
-    void followers_of_nested_prefixes_each_hear_their_keys() {
+    void followers_of_nested_prefixes_each_receive_their_keys() {
         SimFollower outer = script.follow(1);
-        SimFollower inner = script.follower(new WatchRequest("a/b/", false, true, false, null));
+        SimFollower inner = script.newFollower(new WatchRequest("a/b/", false, true, false, null));
         script.connect(inner, 1);
         script.writeAll(2, "a/b/1", PUT);
         script.writeAll(2, "a/c", PUT);
@@ -97,22 +97,22 @@ class WatchEventsTest {
     }
 
     @Test
-    void follower_of_one_key_hears_no_other() {
+    void follower_of_one_key_receives_no_other_key() {
         script.writeAll(1, "a/1", PUT);
-        SimFollower follower = script.follower(new WatchRequest("a/1", true, true, true, null));
+        SimFollower follower = script.newFollower(new WatchRequest("a/1", true, true, true, null));
 
         assertThat(script.connect(follower, 2)).containsExactly("resync", "put a/1=1", "synced");
         script.writeAll(1, "a/10", PUT);
         script.writeAll(1, "a/1", DELETE);
         assertThat(script.changes(follower, 0)).containsExactly("delete a/1");
-        follower.leave();
+        follower.disconnect();
         script.writeAll(1, "a/1", PUT);
         assertThat(script.connect(follower, 3)).containsExactly("put a/1=3", "synced");
     }
 
     @Test
-    void follower_hears_of_a_lock_that_is_taken_freed_and_ends() {
-        SimFollower follower = script.follower(new WatchRequest("lock", true, true, true, null));
+    void follower_sees_a_lock_being_acquired_released_and_expiring() {
+        SimFollower follower = script.newFollower(new WatchRequest("lock", true, true, true, null));
         script.connect(follower, 2);
 
         script.write(1, "lock", PUT.conditionally());
@@ -124,15 +124,15 @@ class WatchEventsTest {
     }
 
     @Test
-    void resumed_follower_hears_only_what_it_missed() {
+    void resumed_follower_receives_only_what_it_missed() {
         script.writeAll(1, "a/deleted", PUT);
         script.writeAll(1, "a/ended", PUT.ttl(1_000));
         script.writeAll(1, "a/same", PUT);
         SimFollower follower = script.follow(1);
-        follower.leave();
+        follower.disconnect();
         script.writeAll(2, "a/deleted", DELETE);
         script.writeAll(2, "a/new", PUT);
-        script.pass(1_000);
+        script.advance(1_000);
 
         assertThat(script.connect(follower, 3))
                 .containsExactly("delete a/deleted", "expire a/ended", "put a/new=1", "synced");
@@ -145,14 +145,14 @@ class WatchEventsTest {
         SimFollower follower = script.follow(1);
         assertThat(script.changes(follower, 300)).containsExactly("expire a/ends");
         long reads = script.cluster().calls("fetch", "sweep");
-        script.pass(12_000);
+        script.advance(12_000);
 
-        assertThat(follower.takeHeard()).containsExactly("synced");
+        assertThat(follower.drainEvents()).containsExactly("synced");
         assertThat(script.cluster().calls("fetch", "sweep")).isEqualTo(reads);
-        follower.leave();
-        script.pass(62_000);
+        follower.disconnect();
+        script.advance(62_000);
         long polls = script.cluster().calls("poll", "subscribe");
-        script.pass(5_000);
+        script.advance(5_000);
         assertThat(script.cluster().calls("poll", "subscribe")).isEqualTo(polls);
         assertThat(script.node(1).process().coordinator().watches().bytes()).isZero();
     }
@@ -161,8 +161,8 @@ class WatchEventsTest {
     void view_without_followers_costs_no_calls_and_catches_up_for_the_next_follower_without_a_sweep() {
         script.writeAll(1, "a/deleted", PUT);
         SimFollower follower = script.follow(1);
-        follower.leave();
-        script.pass(2_000);
+        follower.disconnect();
+        script.advance(2_000);
         long polls = script.cluster().calls("poll");
         long fetches = script.cluster().calls("fetch");
         long sweeps = script.cluster().calls("sweep");
@@ -178,9 +178,9 @@ class WatchEventsTest {
     }
 
     @Test
-    void next_follower_of_a_view_that_missed_nothing_hears_a_write_at_once() {
-        script.follow(1).leave();
-        script.pass(2_000);
+    void next_follower_of_a_view_that_missed_nothing_receives_a_write_immediately() {
+        script.follow(1).disconnect();
+        script.advance(2_000);
         SimFollower follower = script.follow(1);
         script.writeAll(2, "a/key", PUT);
 

@@ -37,7 +37,7 @@ public record WatchPlan(
     private static final int ZONES = 3;
     private static final int PLAIN_CALLS = 20;
     private static final int THINK_MILLIS = 2_000;
-    private static final Set<Kind> BRING_BACK_OLD_RECORDS = Set.of(Kind.OLD_DISK, Kind.BIT_FLIP);
+    private static final Set<Kind> ROLLBACK_FAULTS = Set.of(Kind.OLD_DISK, Kind.BIT_FLIP);
 
     /**
      * Generates the plan for a seed. One cluster in twelve has a single node, one in six purges tombstones, one in
@@ -49,7 +49,7 @@ public record WatchPlan(
     }
 
     private static WatchPlan draw(long seed, boolean mayBeLarge) {
-        Random random = new Random(seed * Upgrade.SPREAD);
+        Random random = new Random(seed * Upgrade.SEED_MULTIPLIER);
         boolean purges = seed % 6 == 4;
         SimSettings settings = settings(SimSettings.draw(random), seed % 12 == 0, purges);
         boolean isLarge = mayBeLarge && settings.nodes() > 1;
@@ -60,12 +60,12 @@ public record WatchPlan(
         }
         boolean hasZones = isLarge && settings.spec().n() <= ZONES && random.nextBoolean();
         boolean losesWrites = seed % 5 == 0 && !purges;
-        long lengthMillis = settings.lengthMillis();
-        List<Fault> faults = Fault.draw(random, settings, lengthMillis);
+        long durationMillis = settings.durationMillis();
+        List<Fault> faults = Fault.draw(random, settings, durationMillis);
         faults.addAll(Fault.draw(
                 random,
                 settings,
-                lengthMillis,
+                durationMillis,
                 random.nextInt(5),
                 Kind.JOIN,
                 Kind.LEAVE,
@@ -74,16 +74,16 @@ public record WatchPlan(
                 Kind.KILL,
                 Kind.CLOCK_SKEW));
         int maxLostDisks = losesWrites ? 2 : Math.min(1, settings.spec().w() - 1);
-        faults.removeIf(fault -> !losesWrites && BRING_BACK_OLD_RECORDS.contains(fault.kind()));
+        faults.removeIf(fault -> !losesWrites && ROLLBACK_FAULTS.contains(fault.kind()));
         faults.removeAll(faults.stream()
                 .filter(fault -> fault.kind() == Kind.EMPTY_DISK)
                 .skip(maxLostDisks)
                 .toList());
         if (isLarge) {
-            faults.addAll(lastingDeaths(random, settings, hasZones));
+            faults.addAll(permanentCrashes(random, settings, hasZones));
         }
         // The first release has no zones.
-        Upgrade upgrade = seed % 7 == 0 && !hasZones ? Upgrade.early(settings) : Upgrade.done(settings);
+        Upgrade upgrade = seed % 7 == 0 && !hasZones ? Upgrade.early(settings) : Upgrade.completed(settings);
         return new WatchPlan(
                 settings, faults, upgrade, WATCH_BYTES.get(random.nextInt(WATCH_BYTES.size())), losesWrites, hasZones);
     }
@@ -94,28 +94,28 @@ public record WatchPlan(
     }
 
     /** Crashes up to a third of the nodes for the rest of the workload. With zones, they make up one whole zone. */
-    private static List<Fault> lastingDeaths(Random random, SimSettings settings, boolean hasZones) {
-        long lengthMillis = settings.lengthMillis();
-        List<Fault> deaths = new ArrayList<>();
+    private static List<Fault> permanentCrashes(Random random, SimSettings settings, boolean hasZones) {
+        long durationMillis = settings.durationMillis();
+        List<Fault> crashes = new ArrayList<>();
         for (int node = random.nextInt(ZONES); node < settings.nodes(); node += ZONES) {
-            if (hasZones || deaths.isEmpty() || random.nextBoolean()) {
-                long atMillis = random.nextLong(lengthMillis / 2);
+            if (hasZones || crashes.isEmpty() || random.nextBoolean()) {
+                long atMillis = random.nextLong(durationMillis / 2);
                 Kind kind = random.nextBoolean() ? Kind.KILL : Kind.POWER_LOSS;
-                deaths.add(new Fault(kind, atMillis, lengthMillis - atMillis, node, node, 0));
+                crashes.add(new Fault(kind, atMillis, durationMillis - atMillis, node, node, 0));
             }
         }
-        return deaths;
+        return crashes;
     }
 
     /**
      * Adapts random settings to this simulation. One plain client remains, on other keys, and its pace sets the
      * duration of the run.
      */
-    private static SimSettings settings(SimSettings drawn, boolean alone, boolean purges) {
+    private static SimSettings settings(SimSettings drawn, boolean isSingleNode, boolean purges) {
         return new SimSettings(
-                alone ? 1 : Math.min(drawn.nodes(), MAX_NODES),
-                alone ? 0 : drawn.spare(),
-                alone ? new QuorumSpec(1, 1, 1) : drawn.spec(),
+                isSingleNode ? 1 : Math.min(drawn.nodes(), MAX_NODES),
+                isSingleNode ? 0 : drawn.spare(),
+                isSingleNode ? new QuorumSpec(1, 1, 1) : drawn.spec(),
                 drawn.policy(),
                 drawn.repair(),
                 drawn.vnodes(),
@@ -137,7 +137,7 @@ public record WatchPlan(
      * Whether the run can use conditional writes. They need last write wins, and a reserved key becomes unreadable if
      * it loses a majority of its replicas.
      */
-    public boolean keepsReservedKeys() {
+    public boolean supportsConditionalWrites() {
         boolean losesDisk = faults.stream().anyMatch(fault -> fault.kind() == Kind.EMPTY_DISK);
         return settings.policy() == ConflictPolicy.LWW
                 && !losesWrites
@@ -149,7 +149,7 @@ public record WatchPlan(
     }
 
     /** Configures each node's zone, if the plan has zones. Call this before the nodes start. */
-    public void nameZones(SimCluster cluster) {
+    public void assignZones(SimCluster cluster) {
         for (int i = 0; hasZones && i < cluster.nodes().size(); i++) {
             JsonObject zone = JsonObject.of("node", JsonObject.of("zone", "zone" + i % ZONES));
             JsonObject config = settings.config(i).mergeIn(config(), true).mergeIn(zone, true);

@@ -1,9 +1,9 @@
 package io.kvorum.sim.watch;
 
-import static io.kvorum.sim.watch.WatchScript.MOVE_MILLIS;
 import static io.kvorum.sim.watch.WatchScript.PREFIX;
-import static io.kvorum.sim.watch.WatchedWrites.How.DELETE;
-import static io.kvorum.sim.watch.WatchedWrites.How.PUT;
+import static io.kvorum.sim.watch.WatchScript.STEP_MILLIS;
+import static io.kvorum.sim.watch.WatchedWrites.WriteSpec.DELETE;
+import static io.kvorum.sim.watch.WatchedWrites.WriteSpec.PUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.CoordinatorMessages.MarkNow;
@@ -27,16 +27,16 @@ class WatchSchedulesTest {
     private static final WatchRequest WITH_STATE = new WatchRequest(PREFIX, false, true, false, null);
 
     @Test
-    void write_at_a_member_that_still_receives_its_keys_is_heard_when_it_has_them() {
+    void write_at_a_member_that_is_still_receiving_keys_is_delivered_after_the_transfer() {
         WatchScript script = WatchScript.with("{}");
         SimFollower follower = script.follow(1);
         String key = joinWithoutTransfer(script);
-        script.untilSynced(follower);
+        script.awaitSynced(follower);
         script.writeOnly(4, key, PUT);
-        assertThat(script.changes(follower, MOVE_MILLIS)).isEmpty();
+        assertThat(script.changes(follower, STEP_MILLIS)).isEmpty();
 
         script.drop("4>. replicate");
-        script.until("the transfer", () -> !script.node(4).process().isReceiving());
+        script.await("the transfer", () -> !script.node(4).process().isReceiving());
         assertThat(script.changes(follower, 5_000)).containsExactly("put " + key + "=1");
     }
 
@@ -45,9 +45,9 @@ class WatchSchedulesTest {
         script.drop("4>. transfer");
         script.join(4);
         script.start(4);
-        script.until("the join", () -> IntStream.rangeClosed(1, 4)
+        script.await("the join", () -> IntStream.rangeClosed(1, 4)
                 .allMatch(at -> script.node(at).process().topology().isMember("node4")));
-        script.pass(1_000);
+        script.advance(1_000);
         return keyOfNodes3And4(script);
     }
 
@@ -62,7 +62,7 @@ class WatchSchedulesTest {
     }
 
     @Test
-    void write_on_one_replica_is_heard() {
+    void write_on_one_replica_is_delivered() {
         WatchScript script = new WatchScript();
         SimFollower follower = script.follow(1);
         script.writeOnly(3, KEY, PUT);
@@ -87,43 +87,44 @@ class WatchSchedulesTest {
     }
 
     @Test
-    void sweep_finds_a_value_that_has_ended_only_by_the_members_clock() {
+    void sweep_finds_a_value_that_has_expired_only_by_the_members_clock() {
         WatchScript script = new WatchScript();
         script.writeOnly(3, KEY, PUT.ttl(1_000));
-        script.node(3).clock().skew(2_000);
+        script.node(3).clock().setOffset(2_000);
 
-        assertThat(script.connect(script.follower(WITH_STATE), 1)).containsExactly("resync", "put a/key=1", "synced");
+        assertThat(script.connect(script.newFollower(WITH_STATE), 1))
+                .containsExactly("resync", "put a/key=1", "synced");
     }
 
     @Test
-    void value_that_was_sent_outlives_the_replica_that_had_it_alone() {
+    void delivered_value_survives_the_only_replica_that_it_was_written_to() {
         WatchScript script = new WatchScript();
         script.writeAll(1, KEY, PUT);
         SimFollower follower = script.follow(1);
         script.drop("1>3 fetch");
         script.writeOnly(2, KEY, PUT);
 
-        script.untilShown(follower, KEY, 2);
+        script.awaitMirrored(follower, KEY, 2);
         script.node(1).kill();
         script.node(2).kill();
         script.drop("");
         script.start(1);
-        script.pass(2_000);
+        script.advance(2_000);
         script.connect(follower, 3);
 
-        assertThat(follower.mirror().shown(KEY)).containsExactly(2);
+        assertThat(follower.mirror().writeNumbers(KEY)).containsExactly(2);
     }
 
     @Test
-    void half_written_round_is_not_sent() {
+    void partly_accepted_write_is_not_delivered() {
         WatchScript script = new WatchScript();
         script.write(1, KEY, PUT.conditionally());
         List<SimFollower> followers =
                 IntStream.rangeClosed(1, 3).mapToObj(script::follow).toList();
         script.hold(".>. accept");
-        script.begin(1, KEY, PUT.conditionally());
+        script.startWrite(1, KEY, PUT.conditionally());
         followers.forEach(
-                follower -> assertThat(script.changes(follower, MOVE_MILLIS)).isEmpty());
+                follower -> assertThat(script.changes(follower, STEP_MILLIS)).isEmpty());
 
         script.release();
         followers.forEach(follower -> assertThat(script.changes(follower, 100)).containsExactly("put a/key=2"));
@@ -135,7 +136,7 @@ class WatchSchedulesTest {
         SimFollower follower = script.follow(1);
         script.hold("1>. replicate");
         script.write(1, KEY, PUT.w(QuorumLevel.ONE));
-        script.pass(MOVE_MILLIS);
+        script.advance(STEP_MILLIS);
         script.writeAll(2, KEY, PUT);
         script.release();
 
@@ -155,12 +156,12 @@ class WatchSchedulesTest {
     }
 
     @Test
-    void notices_that_a_read_has_overtaken_do_not_take_the_view_back() {
+    void notices_that_a_read_has_overtaken_do_not_roll_the_view_back() {
         WatchScript script = new WatchScript();
         SimFollower follower = script.follow(1);
         script.hold("1>. fetch");
         script.writeOnly(3, KEY, PUT);
-        script.pass(MOVE_MILLIS);
+        script.advance(STEP_MILLIS);
         // While the read waits, nodes 1 and 2 announce the second write, and only node 3 the third.
         script.drop("1>2 poll|3>1 replicate");
         script.writeAll(2, KEY, PUT);
@@ -172,11 +173,11 @@ class WatchSchedulesTest {
     }
 
     @Test
-    void notice_of_a_member_that_missed_the_last_mark_does_not_spare_the_read() {
+    void notice_from_a_member_that_missed_the_last_mark_still_requires_a_read() {
         WatchScript script = new WatchScript();
         SimFollower follower = script.follow(1);
         script.drop("1>3 subscribe|1>2 replicate");
-        script.untilSynced(follower);
+        script.awaitSynced(follower);
         script.hold("1>. fetch");
         script.write(1, KEY, PUT);
         assertThat(script.changes(follower, 50)).isEmpty();
@@ -189,11 +190,11 @@ class WatchSchedulesTest {
     void later_tombstone_on_a_silent_replica_is_found_after_a_local_read() {
         WatchScript script = new WatchScript();
         SimFollower follower = script.follow(1);
-        script.node(3).clock().skew(1_000);
+        script.node(3).clock().setOffset(1_000);
         script.drop("1>3 replicate");
         script.writeOnly(3, KEY, DELETE);
-        script.pass(MOVE_MILLIS);
-        script.write(1, KEY, PUT.blindly());
+        script.advance(STEP_MILLIS);
+        script.write(1, KEY, PUT.withoutContext());
 
         assertThat(script.changes(follower, 100)).containsExactly("put a/key=2", "delete a/key");
     }
@@ -211,7 +212,7 @@ class WatchSchedulesTest {
     }
 
     @Test
-    void read_that_leaves_out_the_announcing_replica_settles_nothing() {
+    void read_that_excludes_the_announcing_replica_is_retried() {
         WatchScript script = new WatchScript();
         SimFollower follower = script.follow(1);
         script.hold("1>3 fetch");
@@ -219,25 +220,25 @@ class WatchSchedulesTest {
         assertThat(script.changes(follower, 200)).isEmpty();
 
         // Deliver the late response, but keep read repair from making another replica announce the write.
-        script.node(1).disk().limitTo(0);
+        script.node(1).disk().setCapacity(0);
         script.drop("[13]>. replicate");
         script.release();
         long reads = script.cluster().calls("fetch");
-        script.pass(100);
+        script.advance(100);
         assertThat(script.cluster().calls("fetch"))
                 .as("reads after the late answer")
                 .isGreaterThan(reads);
-        script.node(1).disk().limitTo(Long.MAX_VALUE);
+        script.node(1).disk().setCapacity(Long.MAX_VALUE);
         script.drop("");
-        script.untilShown(follower, KEY, 1);
+        script.awaitMirrored(follower, KEY, 1);
     }
 
     @Test
-    void replica_that_said_nothing_does_not_count_before_it_has_answered_the_read() {
+    void replica_that_announced_nothing_does_not_count_before_it_responds_to_the_read() {
         WatchScript script = new WatchScript();
         script.writeAll(1, KEY, PUT);
         script.writeOnly(3, KEY, DELETE);
-        SimFollower follower = script.follower(WITH_STATE);
+        SimFollower follower = script.newFollower(WITH_STATE);
         script.hold("1>3 fetch");
         follower.connect(script.node(1));
 
@@ -245,19 +246,19 @@ class WatchSchedulesTest {
                 .as("events while the mark waits for node 3")
                 .isEmpty();
         script.release();
-        script.untilSynced(follower);
-        assertThat(follower.mirror().shown(KEY)).isEmpty();
+        script.awaitSynced(follower);
+        assertThat(follower.mirror().writeNumbers(KEY)).isEmpty();
     }
 
     @Test
-    void node_that_is_cut_off_says_stale_and_ends_the_stream_also_where_one_replica_answers_reads() {
+    void isolated_node_sends_stale_and_ends_the_stream_even_with_a_read_quorum_of_one() {
         WatchScript script = WatchScript.with("{\"quorum\":{\"r\":1}}");
         SimFollower follower = script.follow(1);
         script.drop("1>. .*|.>1 .*");
         script.write(2, KEY, PUT);
-        script.until("the end of the stream", () -> !follower.isConnected());
+        script.await("the end of the stream", () -> !follower.isConnected());
 
-        assertThat(follower.takeHeard()).containsExactly("stale");
+        assertThat(follower.drainEvents()).containsExactly("stale");
         assertThat(follower.lastFailure()).contains(FailureCode.READ_QUORUM_UNAVAILABLE);
         assertThat(script.connect(follower, 2)).containsExactly("put a/key=1", "synced");
     }
@@ -267,28 +268,28 @@ class WatchSchedulesTest {
         WatchScript script = WatchScript.with("{}");
         joinWithoutTransfer(script);
         script.node(3).kill();
-        SimFollower follower = script.follower(WITH_STATE);
+        SimFollower follower = script.newFollower(WITH_STATE);
         follower.connect(script.node(1));
-        script.pass(5_000);
+        script.advance(5_000);
 
-        assertThat(follower.takeHeard()).containsExactly("stale");
+        assertThat(follower.drainEvents()).containsExactly("stale");
     }
 
     @Test
-    void follower_at_a_node_that_learns_of_a_join_late_hears_the_new_members_write() {
+    void follower_at_a_node_that_learns_of_a_join_late_receives_the_new_members_write() {
         WatchScript script = WatchScript.with("{}");
         SimFollower follower = script.follow(2);
         script.node(2).pause();
         script.join(4);
         script.start(4);
-        script.until("the join", () -> script.node(4).process().topology().isMember("node4"));
-        script.pass(1_000);
+        script.await("the join", () -> script.node(4).process().topology().isMember("node4"));
+        script.advance(1_000);
         String key = keyOfNodes3And4(script);
         script.writeOnly(4, key, PUT);
         script.node(2).resume();
 
-        script.untilShown(follower, key, 1);
-        assertThat(script.untilSynced(follower)).doesNotContain("resync");
+        script.awaitMirrored(follower, key, 1);
+        assertThat(script.awaitSynced(follower)).doesNotContain("resync");
     }
 
     @Test
@@ -301,17 +302,17 @@ class WatchSchedulesTest {
         script.writeAll(1, "a/other", PUT);
         script.drop(".>3 replicate|1>3 fetch");
         script.write(1, KEY, PUT);
-        script.untilShown(follower, KEY, 2);
-        SimFollower fresh = script.follower(WITH_STATE);
+        script.awaitMirrored(follower, KEY, 2);
+        SimFollower fresh = script.newFollower(WITH_STATE);
         fresh.connect(script.node(3));
 
         assertThat(script.changes(fresh, 200)).isEmpty();
         script.release();
-        assertThat(fresh.mirror().shown(KEY)).containsExactly(2);
+        assertThat(fresh.mirror().writeNumbers(KEY)).containsExactly(2);
     }
 
     @Test
-    void paused_follower_that_missed_a_dropped_delete_gets_resync_and_again_after_a_break() {
+    void paused_follower_that_missed_a_dropped_delete_gets_resync_and_again_after_reconnecting() {
         WatchScript script = WatchScript.shortOfMemory();
         script.writeAll(1, "a/stays", PUT);
         script.writeAll(1, KEY, PUT);
@@ -323,39 +324,39 @@ class WatchSchedulesTest {
             script.writeAll(1, PREFIX + i, PUT);
             script.writeAll(1, PREFIX + i, DELETE);
         }
-        follower.takeHeard();
-        follower.breakAfter(event -> event instanceof WatchEvent.Resync);
+        follower.drainEvents();
+        follower.disconnectAfter(event -> event instanceof WatchEvent.Resync);
         follower.resume();
-        assertThat(script.changes(follower, MOVE_MILLIS)).containsExactly("resync");
+        assertThat(script.changes(follower, STEP_MILLIS)).containsExactly("resync");
 
-        follower.breakAfter(event -> false);
+        follower.disconnectAfter(event -> false);
         assertThat(script.connect(follower, 2)).containsExactly("resync", "put a/stays=2", "synced");
     }
 
     @Test
-    void follower_that_breaks_off_inside_a_resync_begins_it_again() {
+    void follower_that_disconnects_during_a_resync_starts_it_again() {
         WatchScript script = new WatchScript();
         script.writeAll(1, KEY, PUT);
-        SimFollower follower = script.follower(WITH_STATE);
-        follower.breakAfter(event -> event instanceof WatchEvent.Resync);
+        SimFollower follower = script.newFollower(WITH_STATE);
+        follower.disconnectAfter(event -> event instanceof WatchEvent.Resync);
         follower.connect(script.node(1));
-        assertThat(script.changes(follower, MOVE_MILLIS)).containsExactly("resync");
+        assertThat(script.changes(follower, STEP_MILLIS)).containsExactly("resync");
 
-        follower.breakAfter(event -> false);
+        follower.disconnectAfter(event -> false);
         assertThat(script.connect(follower, 2)).containsExactly("resync", "put a/key=1", "synced");
     }
 
     @Test
-    void follower_that_was_away_while_the_journals_ended_gets_resync() {
+    void follower_that_was_disconnected_while_the_journals_were_lost_gets_resync() {
         WatchScript script = new WatchScript();
         SimFollower follower = script.follow(1);
-        follower.leave();
+        follower.disconnect();
         script.writeAll(1, KEY, PUT);
         for (int at : List.of(2, 3)) {
             script.node(at).kill();
             script.start(at);
         }
-        script.pass(2_000);
+        script.advance(2_000);
 
         assertThat(script.connect(follower, 1)).containsExactly("resync", "put a/key=1", "synced");
     }
@@ -367,33 +368,33 @@ class WatchSchedulesTest {
         SimFollower follower = script.follow(1);
         script.drop("3>1 replay");
         follower.connect(script.node(3));
-        script.pass(MOVE_MILLIS);
+        script.advance(STEP_MILLIS);
         script.writeAll(1, KEY, DELETE);
 
-        assertThat(script.untilSynced(follower)).containsExactly("delete a/key", "synced");
+        assertThat(script.awaitSynced(follower)).containsExactly("delete a/key", "synced");
     }
 
     @Test
-    void rolling_restart_under_writes_brings_no_resync() {
+    void rolling_restart_under_writes_causes_no_resync() {
         WatchScript script = new WatchScript();
         SimFollower follower = script.follow(1);
         for (int at = 1; at <= 3; at++) {
             int next = at % 3 + 1;
-            script.ask(at, new MarkNow());
+            script.requestOrFail(at, new MarkNow());
             script.node(at).stop();
-            script.until("the stop", () -> !follower.isConnected());
+            script.await("the stop", () -> !follower.isConnected());
             script.write(next, KEY, PUT);
             assertThat(script.connect(follower, next)).containsExactly("put a/key=" + at, "synced");
-            script.pass(500);
+            script.advance(500);
             script.start(at);
-            script.pass(2_000);
+            script.advance(2_000);
         }
     }
 
     @Test
-    void ended_value_does_not_return_at_a_node_whose_clock_is_behind() {
+    void expired_value_does_not_return_at_a_node_whose_clock_is_behind() {
         WatchScript script = new WatchScript();
-        script.node(1).clock().skew(500);
+        script.node(1).clock().setOffset(500);
         SimFollower follower = script.follow(1);
         script.writeAll(2, KEY, PUT.ttl(600));
         assertThat(script.changes(follower, 200)).containsExactly("put a/key=1", "expire a/key");
@@ -402,45 +403,45 @@ class WatchSchedulesTest {
     }
 
     @Test
-    void follower_hears_of_an_end_that_the_view_saw_before_its_clock_was_set_back() {
+    void follower_receives_an_expiry_that_the_view_saw_before_its_clock_was_set_back() {
         WatchScript script = new WatchScript();
         script.writeAll(1, KEY, PUT.ttl(400));
         SimFollower follower = script.follow(1);
-        script.node(2).clock().skew(500);
+        script.node(2).clock().setOffset(500);
         script.follow(2);
-        script.node(2).clock().skew(0);
+        script.node(2).clock().setOffset(0);
         script.connect(follower, 2);
 
         assertThat(script.changes(follower, 400)).containsExactly("expire a/key");
     }
 
     @Test
-    void value_that_returned_when_the_clock_was_set_back_ends_again_at_the_next_node() {
+    void value_that_returned_when_the_clock_was_set_back_expires_again_at_the_next_node() {
         WatchScript script = new WatchScript();
         SimFollower follower = script.follow(1);
         script.writeAll(1, KEY, PUT.ttl(100));
         assertThat(script.changes(follower, 200)).containsExactly("put a/key=1", "expire a/key");
         assertThat(script.connect(follower, 1)).endsWith("synced");
 
-        follower.breakAfter(event -> event instanceof WatchEvent.Put);
-        script.node(1).clock().skew(-2_000);
+        follower.disconnectAfter(event -> event instanceof WatchEvent.Put);
+        script.node(1).clock().setOffset(-2_000);
         // The sweep after a member's restart finds the value.
         script.node(3).kill();
         script.start(3);
-        script.untilShown(follower, KEY, 1);
+        script.awaitMirrored(follower, KEY, 1);
         script.connect(follower, 2);
 
-        assertThat(follower.mirror().shown(KEY)).isEmpty();
+        assertThat(follower.mirror().writeNumbers(KEY)).isEmpty();
     }
 
     @Test
-    void resumed_follower_gets_resync_before_a_missed_value_whose_end_its_id_covers() {
+    void resumed_follower_gets_resync_before_a_missed_value_whose_expiry_its_id_covers() {
         WatchScript script = new WatchScript();
         SimFollower follower = script.follow(1);
         script.hold("1>. replay");
         follower.connect(script.node(1));
-        script.pass(MOVE_MILLIS);
-        script.node(1).clock().skew(-2_000);
+        script.advance(STEP_MILLIS);
+        script.node(1).clock().setOffset(-2_000);
         script.writeAll(1, KEY, PUT.ttl(500));
         script.release();
 
@@ -448,17 +449,17 @@ class WatchSchedulesTest {
     }
 
     @Test
-    void prefix_that_is_too_large_is_refused_and_a_smaller_one_goes_on() {
+    void prefix_that_is_too_large_is_refused_and_a_smaller_watch_continues() {
         WatchScript script = WatchScript.shortOfMemory();
         IntStream.range(0, 20).forEach(i -> script.writeAll(1, PREFIX + i, PUT));
-        SimFollower small = script.follower(new WatchRequest("b", true, true, false, null));
+        SimFollower small = script.newFollower(new WatchRequest("b", true, true, false, null));
         script.connect(small, 1);
-        SimFollower large = script.follower(WITH_STATE);
+        SimFollower large = script.newFollower(WITH_STATE);
         // Memory is shed a millisecond after it is exceeded, and simulated reads can be faster than that.
         script.hold("1>. fetch");
         large.connect(script.node(1));
 
-        assertThat(script.changes(large, MOVE_MILLIS)).containsExactly("error");
+        assertThat(script.changes(large, STEP_MILLIS)).containsExactly("error");
         script.release();
         assertThat(large.lastFailure()).contains(FailureCode.PREFIX_TOO_LARGE);
         assertThat(large.isConnected()).isFalse();
@@ -471,31 +472,32 @@ class WatchSchedulesTest {
     void values_are_sent_although_there_is_no_room_to_keep_them() {
         WatchScript script = WatchScript.shortOfMemory();
         IntStream.range(0, 15).forEach(i -> script.writeAll(1, PREFIX + i, PUT));
-        SimFollower follower = script.follower(new WatchRequest(PREFIX, false, true, true, null));
+        SimFollower follower = script.newFollower(new WatchRequest(PREFIX, false, true, true, null));
 
         assertThat(script.connect(follower, 1)).hasSize(1 + 15 + 1);
-        script.pass(MOVE_MILLIS);
+        script.advance(STEP_MILLIS);
         assertThat(script.node(1).process().coordinator().watches().bytes()).isLessThanOrEqualTo(8_192);
     }
 
     @Test
-    void lock_that_ended_and_was_purged_is_heard_when_it_is_taken_again() {
+    void lock_that_expired_and_was_purged_is_delivered_when_it_is_acquired_again() {
         WatchScript script = new WatchScript(SimSettings.of(3).purging(), new JsonObject());
         SimFollower follower = script.follow(1);
         script.write(2, KEY, PUT.conditionally().ttl(100));
-        script.pass(SimSettings.SHORT_KEEP_SECONDS * 1_000L);
-        script.until("the purge", () -> script.cluster().nodes().stream().allMatch(node -> node.held(KEY) == null));
+        script.advance(SimSettings.SHORT_KEEP_SECONDS * 1_000L);
+        script.await(
+                "the purge", () -> script.cluster().nodes().stream().allMatch(node -> node.storedRecord(KEY) == null));
         script.write(3, KEY, PUT.conditionally());
 
-        assertThat(script.changes(follower, MOVE_MILLIS)).containsExactly("put a/key=1", "expire a/key", "put a/key=2");
+        assertThat(script.changes(follower, STEP_MILLIS)).containsExactly("put a/key=1", "expire a/key", "put a/key=2");
     }
 
     @Test
     void cluster_that_is_held_at_an_older_level_refuses_followers() {
         WatchScript script = WatchScript.with("{\"cluster\":{\"maxLevel\":4}}");
-        SimFollower follower = script.follower(WITH_STATE);
+        SimFollower follower = script.newFollower(WITH_STATE);
         follower.connect(script.node(1));
-        script.until("the refusal", () -> !follower.isConnected());
+        script.await("the refusal", () -> !follower.isConnected());
 
         assertThat(follower.lastFailure()).contains(FailureCode.LEVEL_NOT_REACHED);
         assertThat(script.cluster().calls("subscribe", "poll")).isZero();

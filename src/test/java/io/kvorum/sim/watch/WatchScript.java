@@ -14,8 +14,8 @@ import io.kvorum.sim.cluster.SimCluster;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.cluster.Tuning;
-import io.kvorum.sim.watch.WatchedWrites.How;
 import io.kvorum.sim.watch.WatchedWrites.Write;
+import io.kvorum.sim.watch.WatchedWrites.WriteSpec;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -39,17 +39,17 @@ final class WatchScript {
      * The time that passes with each step of a test: enough to deliver all calls that are not held, but too little for
      * a timeout.
      */
-    static final long MOVE_MILLIS = 20;
+    static final long STEP_MILLIS = 20;
 
     private static final long MILLI = 1_000_000;
-    private static final long PATIENCE_MILLIS = 60_000;
+    private static final long AWAIT_TIMEOUT_MILLIS = 60_000;
 
     private final SimCluster cluster;
     private final WatchedWrites writes;
-    private final List<Runnable> waiting = new ArrayList<>();
-    private Pattern dropped;
-    private Pattern held = Pattern.compile("");
-    private int followers;
+    private final List<Runnable> heldCalls = new ArrayList<>();
+    private Pattern dropPattern;
+    private Pattern holdPattern = Pattern.compile("");
+    private int followerCount;
 
     /** Starts three nodes with the usual settings. */
     WatchScript() {
@@ -62,8 +62,8 @@ final class WatchScript {
     }
 
     WatchScript(SimSettings settings, JsonObject config, Tuning tuning) {
-        this(settings, config, tuning, "", SimNode::votes);
-        pass(2_000);
+        this(settings, config, tuning, "", SimNode::canVote);
+        advance(2_000);
     }
 
     /**
@@ -82,8 +82,8 @@ final class WatchScript {
     }
 
     private WatchScript(
-            SimSettings settings, JsonObject config, Tuning tuning, String lostCalls, Predicate<SimNode> isReady) {
-        dropped = Pattern.compile(lostCalls);
+            SimSettings settings, JsonObject config, Tuning tuning, String droppedCalls, Predicate<SimNode> isReady) {
+        dropPattern = Pattern.compile(droppedCalls);
         cluster = new SimCluster(
                 settings,
                 config.mergeIn(new JsonObject().put("limits", new JsonObject().put("hintRecords", 0)), true),
@@ -92,13 +92,14 @@ final class WatchScript {
                 Boolean.getBoolean("script.log") ? System.out::println : null);
         cluster.tune(tuning);
         writes = new WatchedWrites(cluster, new Random(1));
-        cluster.network().holdBy((from, call, send) -> {
+        cluster.network().setInterceptor((from, call, send) -> {
             String text = (from + ">" + cluster.nodeAt(call.address()).id()).replace("node", "") + " " + kind(call);
-            return dropped.matcher(text).matches() || (held.matcher(text).matches() && waiting.add(send));
+            return dropPattern.matcher(text).matches()
+                    || (holdPattern.matcher(text).matches() && heldCalls.add(send));
         });
         List<SimNode> founders = cluster.nodes().subList(0, settings.nodes());
         founders.forEach(SimNode::start);
-        until("all nodes are ready", () -> founders.stream().allMatch(isReady));
+        await("all nodes are ready", () -> founders.stream().allMatch(isReady));
     }
 
     /**
@@ -134,112 +135,114 @@ final class WatchScript {
 
     /** Drops matching calls from now on. This replaces the previous pattern, so an empty one heals the network. */
     void drop(String pattern) {
-        dropped = Pattern.compile(pattern);
+        dropPattern = Pattern.compile(pattern);
     }
 
     /** Holds matching calls until {@link #release}. This replaces the previous pattern. */
     void hold(String pattern) {
-        held = Pattern.compile(pattern);
+        holdPattern = Pattern.compile(pattern);
     }
 
     void release() {
         hold("");
-        waiting.forEach(Runnable::run);
-        waiting.clear();
-        pass(MOVE_MILLIS);
+        heldCalls.forEach(Runnable::run);
+        heldCalls.clear();
+        advance(STEP_MILLIS);
     }
 
     /** Creates a follower without connecting it. */
-    SimFollower follower(WatchRequest request) {
-        return new SimFollower(cluster, writes, "follower" + ++followers, request);
+    SimFollower newFollower(WatchRequest request) {
+        return new SimFollower(cluster, writes, "follower" + ++followerCount, request);
     }
 
     /** Connects a new follower of {@link #PREFIX}, and waits until it has received the initial state. */
     SimFollower follow(int at) {
-        SimFollower follower = follower(new WatchRequest(PREFIX, false, true, false, null));
+        SimFollower follower = newFollower(new WatchRequest(PREFIX, false, true, false, null));
         connect(follower, at);
         return follower;
     }
 
     /** Connects the follower to a node, and returns its events up to the first {@code synced}. */
     List<String> connect(SimFollower follower, int at) {
-        follower.takeHeard();
+        follower.drainEvents();
         follower.connect(node(at));
-        return untilSynced(follower);
+        return awaitSynced(follower);
     }
 
     /** Waits for the next {@code synced}, and drains the follower's events. */
-    List<String> untilSynced(SimFollower follower) {
+    List<String> awaitSynced(SimFollower follower) {
         long before = follower.syncedNanos();
-        until("synced", () -> follower.syncedNanos() > before);
-        return follower.takeHeard();
+        await("synced", () -> follower.syncedNanos() > before);
+        return follower.drainEvents();
     }
 
     /** Runs the simulation for this long, and drains the follower's events, leaving out {@code synced}. */
     List<String> changes(SimFollower follower, long millis) {
-        pass(millis);
-        return follower.takeHeard().stream()
+        advance(millis);
+        return follower.drainEvents().stream()
                 .filter(event -> !event.equals("synced"))
                 .toList();
     }
 
-    Write begin(int at, String key, How how) {
-        return writes.begin(node(at), key, how);
+    Write startWrite(int at, String key, WriteSpec spec) {
+        return writes.start(node(at), key, spec);
     }
 
     /** Writes, and waits for the acknowledgement. */
-    void write(int at, String key, How how) {
-        Write write = begin(at, key, how);
-        cluster.time().runUntil(() -> write.endedNanos != WatchedWrites.NEVER, PATIENCE_MILLIS * MILLI);
+    void write(int at, String key, WriteSpec spec) {
+        Write write = startWrite(at, key, spec);
+        cluster.time().runUntil(() -> write.endNanos != WatchedWrites.NEVER, AWAIT_TIMEOUT_MILLIS * MILLI);
         assertThat(write.state).as("the answer to %s", write).isNotNull();
     }
 
     /** Writes to all replicas, and gives the event time to reach all followers. */
-    void writeAll(int at, String key, How how) {
-        write(at, key, how.w(QuorumLevel.ALL));
-        pass(MOVE_MILLIS);
+    void writeAll(int at, String key, WriteSpec spec) {
+        write(at, key, spec.w(QuorumLevel.ALL));
+        advance(STEP_MILLIS);
     }
 
     /** Writes to this replica only. All its replication calls are dropped from then on. */
-    void writeOnly(int at, String key, How how) {
-        drop(dropped.pattern() + "|" + at + ">. replicate");
-        write(at, key, how.w(QuorumLevel.ONE));
+    void writeOnly(int at, String key, WriteSpec spec) {
+        drop(dropPattern.pattern() + "|" + at + ">. replicate");
+        write(at, key, spec.w(QuorumLevel.ONE));
     }
 
     /** Makes the node a member immediately, without a move. */
     void join(int number) {
         String id = node(number).id();
-        ask(1, new CoordinatorMessages.Join(new Member(id, SimSettings.address(id))));
+        requestOrFail(1, new CoordinatorMessages.Join(new Member(id, SimSettings.address(id))));
     }
 
     /** Sends a message to a node, and waits for its response, which must be a success. */
-    <A> A ask(int at, BusMessage<A> question) {
-        Future<A> answer = node(at).process().request(question, 10_000);
-        until("an answer", answer::isComplete);
-        return assertSucceeded(answer);
+    <A> A requestOrFail(int at, BusMessage<A> message) {
+        Future<A> response = node(at).process().request(message, 10_000);
+        await("an answer", response::isComplete);
+        return assertSucceeded(response);
     }
 
     void start(int number) {
         node(number).start();
-        until("the start", () -> node(number).isUp() && node(number).process().topology() != null);
+        await("the start", () -> node(number).isUp() && node(number).process().topology() != null);
     }
 
     /** Runs the simulation just until the follower's mirror holds this write of the key. */
-    void untilShown(SimFollower follower, String key, int number) {
-        boolean isShown =
-                cluster.time().runUntil(() -> follower.mirror().shown(key).contains(number), PATIENCE_MILLIS * MILLI);
-        assertThat(isShown).as("whether write %s of %s is shown", number, key).isTrue();
+    void awaitMirrored(SimFollower follower, String key, int number) {
+        boolean isMirrored = cluster.time()
+                .runUntil(() -> follower.mirror().writeNumbers(key).contains(number), AWAIT_TIMEOUT_MILLIS * MILLI);
+        assertThat(isMirrored)
+                .as("whether write %s of %s is shown", number, key)
+                .isTrue();
     }
 
-    void pass(long millis) {
-        cluster.time().run(millis * MILLI);
+    void advance(long millis) {
+        cluster.time().advance(millis * MILLI);
         cluster.history().verify();
     }
 
-    void until(String what, BooleanSupplier condition) {
-        for (long waited = 0; !condition.getAsBoolean(); waited += MOVE_MILLIS) {
-            assertThat(waited).as("milliseconds until %s", what).isLessThan(PATIENCE_MILLIS);
-            pass(MOVE_MILLIS);
+    void await(String description, BooleanSupplier condition) {
+        for (long waited = 0; !condition.getAsBoolean(); waited += STEP_MILLIS) {
+            assertThat(waited).as("milliseconds until %s", description).isLessThan(AWAIT_TIMEOUT_MILLIS);
+            advance(STEP_MILLIS);
         }
     }
 }

@@ -28,7 +28,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Writes the watched keys, and records the history of those writes for the {@link MirrorJudge}. The value of a key's
+ * Writes the watched keys, and records the history of those writes for the {@link MirrorChecker}. The value of a key's
  * n-th write is n bytes long, so an event identifies its write even if it carries only the value's length.
  */
 public final class WatchedWrites {
@@ -39,7 +39,7 @@ public final class WatchedWrites {
     private final SimClient client;
     private final Map<String, List<Write>> byKey = new TreeMap<>();
     /** Each key's state in the last successful response. */
-    private final Map<String, Versioned> lastAnswers = new HashMap<>();
+    private final Map<String, Versioned> lastResponses = new HashMap<>();
 
     /**
      * The kind and options of a write.
@@ -50,24 +50,24 @@ public final class WatchedWrites {
      * @param conditional whether to require that the key is present or absent as in that response, which reserves the
      *     key
      */
-    public record How(boolean deletes, long ttlMillis, QuorumLevel w, boolean withContext, boolean conditional) {
-        public static final How PUT = new How(false, 0, null, true, false);
-        public static final How DELETE = new How(true, 0, null, true, false);
+    public record WriteSpec(boolean deletes, long ttlMillis, QuorumLevel w, boolean withContext, boolean conditional) {
+        public static final WriteSpec PUT = new WriteSpec(false, 0, null, true, false);
+        public static final WriteSpec DELETE = new WriteSpec(true, 0, null, true, false);
 
-        public How ttl(long millis) {
-            return new How(deletes, millis, w, withContext, conditional);
+        public WriteSpec ttl(long millis) {
+            return new WriteSpec(deletes, millis, w, withContext, conditional);
         }
 
-        How w(QuorumLevel level) {
-            return new How(deletes, ttlMillis, level, withContext, conditional);
+        WriteSpec w(QuorumLevel level) {
+            return new WriteSpec(deletes, ttlMillis, level, withContext, conditional);
         }
 
-        How blindly() {
-            return new How(deletes, ttlMillis, w, false, conditional);
+        WriteSpec withoutContext() {
+            return new WriteSpec(deletes, ttlMillis, w, false, conditional);
         }
 
-        How conditionally() {
-            return new How(deletes, ttlMillis, w, false, true);
+        WriteSpec conditionally() {
+            return new WriteSpec(deletes, ttlMillis, w, false, true);
         }
     }
 
@@ -75,10 +75,11 @@ public final class WatchedWrites {
     public static final class Write {
         /** The position among the key's writes, counted from 1. It is also the value's length. */
         final int number;
-        final How how;
-        final long beganNanos;
+
+        final WriteSpec spec;
+        final long startNanos;
         /** When the client got a response or gave up; {@link WatchedWrites#NEVER} while the write is in flight. */
-        public long endedNanos = NEVER;
+        public long endNanos = NEVER;
         /** Whether the write failed definitely, so that its value must never appear. */
         boolean refused;
         /** The key's state in the response, or null unless the write was acknowledged. */
@@ -87,17 +88,17 @@ public final class WatchedWrites {
          * Whether watches must reflect this write: W replicas of the latest member list acknowledged it, and no disk
          * was lost meanwhile.
          */
-        boolean promised;
+        boolean isGuaranteed;
 
-        private Write(int number, How how, long beganNanos) {
+        private Write(int number, WriteSpec spec, long startNanos) {
             this.number = number;
-            this.how = how;
-            this.beganNanos = beganNanos;
+            this.spec = spec;
+            this.startNanos = startNanos;
         }
 
         @Override
         public String toString() {
-            return "write " + number + " (" + how + " at " + beganNanos / 1e9 + " s)";
+            return "write " + number + " (" + spec + " at " + startNanos / 1e9 + " s)";
         }
     }
 
@@ -119,54 +120,54 @@ public final class WatchedWrites {
         return byKey.getOrDefault(key, List.of());
     }
 
-    public Write begin(SimNode node, String key, How how) {
-        Write write = new Write(of(key).size() + 1, how, cluster.time().nowNanos());
+    public Write start(SimNode node, String key, WriteSpec spec) {
+        Write write = new Write(of(key).size() + 1, spec, cluster.time().nowNanos());
         byKey.computeIfAbsent(key, first -> new ArrayList<>()).add(write);
         cluster.log(() -> key + " at " + node.id() + ": " + write);
-        boolean knewMembers = cluster.knowsNewestMembers(node);
-        client.call(node, new CoordinatorMessages.Write(request(key, write)), answer -> {
-            ended(key, write, answer);
-            write.promised = write.state != null
-                    && hasMetW(how, answer.result())
+        boolean knewMembers = cluster.hasLatestTopology(node);
+        client.call(node, new CoordinatorMessages.Write(request(key, write)), response -> {
+            recordOutcome(key, write, response);
+            write.isGuaranteed = write.state != null
+                    && reachedWriteQuorum(spec, response.result())
                     && knewMembers
-                    && cluster.knowsNewestMembers(node)
-                    && cluster.lastLossNanos() < write.beganNanos;
+                    && cluster.hasLatestTopology(node)
+                    && cluster.lastLossNanos() < write.startNanos;
         });
         return write;
     }
 
-    private boolean hasMetW(How how, WriteAnswer answer) {
+    private boolean reachedWriteQuorum(WriteSpec spec, WriteAnswer response) {
         return cluster.moves() == null
-                ? answer.quorumResult().nodes().size()
+                ? response.quorumResult().nodes().size()
                         >= cluster.settings().spec().w()
-                : how.w() == null;
+                : spec.w() == null;
     }
 
     private WriteRequest request(String key, Write write) {
-        How how = write.how;
-        Versioned last = lastAnswers.getOrDefault(key, Versioned.empty());
-        ContextToken context = how.withContext() && last.wasWritten() ? ContextToken.of(last) : null;
-        Value value = how.deletes() ? null : Value.text("v".repeat(write.number));
-        RequestOptions options = Requests.write(key, value, context, how.w(), client.deadline(), false)
+        WriteSpec spec = write.spec;
+        Versioned last = lastResponses.getOrDefault(key, Versioned.empty());
+        ContextToken context = spec.withContext() && last.wasWritten() ? ContextToken.of(last) : null;
+        Value value = spec.deletes() ? null : Value.text("v".repeat(write.number));
+        RequestOptions options = Requests.write(key, value, context, spec.w(), client.deadline(), false)
                 .options()
-                .with(RequestFields.TTL, how.ttlMillis() == 0 ? null : Expiry.after(how.ttlMillis()));
-        if (how.conditional()) {
-            boolean isFree = last.shownAt(new SimClock(cluster.time()).wallMillis())
+                .with(RequestFields.TTL, spec.ttlMillis() == 0 ? null : Expiry.after(spec.ttlMillis()));
+        if (spec.conditional()) {
+            boolean isAbsent = last.shownAt(new SimClock(cluster.time()).wallMillis())
                     .values()
                     .isEmpty();
             options = options.with(
-                    isFree && value != null ? RequestFields.IF_NONE_MATCH : RequestFields.IF_MATCH, ETags.ANY);
+                    isAbsent && value != null ? RequestFields.IF_NONE_MATCH : RequestFields.IF_MATCH, ETags.ANY);
         }
         return Requests.write(key, value, options, client.deadline(), false);
     }
 
-    private void ended(String key, Write write, Future<WriteAnswer> answerOrNull) {
-        write.endedNanos = cluster.time().nowNanos();
-        if (answerOrNull != null && answerOrNull.succeeded()) {
-            write.state = answerOrNull.result().versioned();
-            lastAnswers.put(key, write.state);
-        } else if (answerOrNull != null) {
-            write.refused = client.foreseen(answerOrNull.cause()) == Outcome.NOT_APPLIED;
+    private void recordOutcome(String key, Write write, Future<WriteAnswer> responseOrNull) {
+        write.endNanos = cluster.time().nowNanos();
+        if (responseOrNull != null && responseOrNull.succeeded()) {
+            write.state = responseOrNull.result().versioned();
+            lastResponses.put(key, write.state);
+        } else if (responseOrNull != null) {
+            write.refused = client.recordFailure(responseOrNull.cause()) == Outcome.NOT_APPLIED;
         }
         cluster.log(() -> key + ": write " + write.number + (write.refused ? " refused" : " came to " + write.state));
     }

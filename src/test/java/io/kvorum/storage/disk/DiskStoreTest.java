@@ -113,11 +113,11 @@ class DiskStoreTest {
         StoreContract contract = new StoreContract(store, new Random(1));
         for (int round = 0; round < 20; round++) {
             contract.changeAndCompare();
-            disk.limitTo(0);
+            disk.setCapacity(0);
             assertThatThrownBy(table::flush).isInstanceOf(DiskFullException.class);
             contract.changeAndCompare();
             assertThatThrownBy(() -> store.markCheckpoint(2)).isInstanceOf(DiskFullException.class);
-            disk.limitTo(Long.MAX_VALUE);
+            disk.setCapacity(Long.MAX_VALUE);
             assertThat(store.retry()).isTrue();
             if (round == 8) {
                 contract.upgrade();
@@ -249,7 +249,7 @@ class DiskStoreTest {
     @Test
     void an_upgrade_resumes_after_a_restart_and_then_lists_and_purges_read_no_values() throws IOException {
         store.putAll(IntStream.range(0, 1_000)
-                .mapToObj(i -> Versions.ending("k" + i, "a", 5, "v", 9_000))
+                .mapToObj(i -> Versions.expiring("k" + i, "a", 5, "v", 9_000))
                 .toList());
         ListedPage listed = store.list("", null, null, 1_000, 100_000, 9).get();
         store.useLevel(Level.PROMISE_FLOOR.number());

@@ -112,7 +112,7 @@ class RecordCacheTest {
 
     @Test
     void new_keys_in_order_cost_one_scan_and_a_write_that_overtakes_it_stays() {
-        table.cacheBytes(1 << 20);
+        table.setHeapCacheBytes(1 << 20);
         store = open();
         List<String> page = keys(300, 1);
         AtomicBoolean isWarm = new AtomicBoolean();
@@ -132,7 +132,7 @@ class RecordCacheTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 50})
     void ascending_keys_get_their_own_records_however_far_apart_they_are(int step) {
-        table.cacheBytes(1 << 20);
+        table.setHeapCacheBytes(1 << 20);
         store = open();
         List<String> held = keys(1_000, 2);
         putAll(held);

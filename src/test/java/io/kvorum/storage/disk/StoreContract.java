@@ -145,7 +145,7 @@ public final class StoreContract {
         Versioned state =
                 switch (random.nextInt(4)) {
                     case 0 ->
-                        Versions.ending(key, "a", millis, "v", 1 + random.nextInt(TIMES / 2))
+                        Versions.expiring(key, "a", millis, "v", 1 + random.nextInt(TIMES / 2))
                                 .versioned();
                     case 1 ->
                         Versions.first(key, "b", millis, random.nextBoolean() ? null : "v")

@@ -34,19 +34,19 @@ class AttributesOnDiskTest {
     private final StorageRig rig = StorageRig.start(new FaultyDisk());
 
     private static Record attributed(String key, String text) {
-        return Versions.attributed(Versions.first(key, "node2@a", 1, text), "7");
+        return Versions.withUnknownAttributes(Versions.first(key, "node2@a", 1, text), "7");
     }
 
     private void mergeAll() {
-        assertSucceeded(rig.raise());
+        assertSucceeded(rig.raiseLevel());
         RECORDS.forEach(rig::merge);
-        rig.settle();
+        rig.runUntilIdle();
         assertHeld(rig);
     }
 
     private static void assertHeld(StorageRig store) {
         for (Record record : RECORDS) {
-            assertThat(store.held(record.key())).as(record.key()).isEqualTo(record);
+            assertThat(store.storedRecord(record.key())).as(record.key()).isEqualTo(record);
             assertThat(store.engine.find(record.key()).line()).isEqualTo(record.line());
         }
     }
@@ -66,7 +66,7 @@ class AttributesOnDiskTest {
     @Test
     void they_are_read_back_from_the_log() {
         mergeAll();
-        assertHeld(rig.restart(rig.disk.afterKill()).opened());
+        assertHeld(rig.restart(rig.disk.afterKill()).assertOpened());
     }
 
     @Test
@@ -75,7 +75,7 @@ class AttributesOnDiskTest {
         rig.snapshot();
         Map<String, byte[]> files = new TreeMap<>(rig.disk.files());
         assertThat(new String(files.get(SnapshotWriter.FILE), UTF_8)).contains("unheardOf");
-        assertHeld(rig.restart(rig.disk.afterKill()).opened());
+        assertHeld(rig.restart(rig.disk.afterKill()).assertOpened());
     }
 
     @Test
@@ -92,8 +92,8 @@ class AttributesOnDiskTest {
         int newline = log.substring(0, log.indexOf("\"alone\"")).getBytes(UTF_8).length - "{\"key\":".length() - 1;
         files.get(segment)[newline] = ' ';
 
-        StorageRig salvaged = StorageRig.start(FaultyDisk.holding(files), StorageRig.salvaging(), rig.journal)
-                .opened();
+        StorageRig salvaged = StorageRig.start(FaultyDisk.withFiles(files), StorageRig.salvaging(), rig.journal)
+                .assertOpened();
 
         assertHeld(salvaged);
         assertThat(salvaged.notices).isNotEmpty();
@@ -103,7 +103,7 @@ class AttributesOnDiskTest {
     void a_write_leaves_those_of_the_key_and_replaces_those_of_the_value() {
         mergeAll();
         rig.put("value", "w");
-        Versioned after = rig.held("value").versioned();
+        Versioned after = rig.storedRecord("value").versioned();
         assertThat(after.attributes()).isEqualTo(UNKNOWN);
         assertThat(after.siblings()).singleElement().satisfies(sibling -> assertThat(sibling.attributes())
                 .isEqualTo(Attributes.NONE));

@@ -29,9 +29,9 @@ class ChangeExpiryTest {
     private static StorageRig holding(ConflictPolicy policy) {
         StorageSettings settings = StorageRig.with(policy, FsyncPolicy.ALWAYS, 1 << 20, 0, false);
         StorageRig rig =
-                StorageRig.start(new FaultyDisk(), settings, new Journal()).opened();
+                StorageRig.start(new FaultyDisk(), settings, new Journal()).assertOpened();
         rig.engine.appender().write("k", Value.text("old"), null, MARKED, Expiry.after(1_000), Window.ANY);
-        rig.settle();
+        rig.runUntilIdle();
         rig.clock.advanceMillis(3_600_000);
         return rig;
     }
@@ -41,8 +41,8 @@ class ChangeExpiryTest {
         Appended changed = rig.engine
                 .appender()
                 .changeExpiry("k", only.value(), only.attributes(), only.dot(), ContextToken.of(seen), expiry);
-        rig.settle();
-        assertThat(rig.held("k")).isEqualTo(changed.record());
+        rig.runUntilIdle();
+        assertThat(rig.storedRecord("k")).isEqualTo(changed.record());
         return changed.record().versioned();
     }
 
@@ -50,7 +50,7 @@ class ChangeExpiryTest {
     @EnumSource(ConflictPolicy.class)
     void the_value_and_all_else_beside_it_stay_under_a_new_version(ConflictPolicy policy) {
         StorageRig rig = holding(policy);
-        Versioned before = rig.held("k").versioned();
+        Versioned before = rig.storedRecord("k").versioned();
 
         Versioned changed = change(rig, before, Expiry.after(5_000));
 
@@ -70,7 +70,7 @@ class ChangeExpiryTest {
     @EnumSource(ConflictPolicy.class)
     void a_value_that_was_replaced_since_it_was_read_does_not_come_back(ConflictPolicy policy) {
         StorageRig rig = holding(policy);
-        Versioned seen = rig.held("k").versioned();
+        Versioned seen = rig.storedRecord("k").versioned();
         rig.write("k", Value.text("new"), ContextToken.of(seen));
 
         assertThat(change(rig, seen, Expiry.after(5_000)).values())
@@ -82,13 +82,13 @@ class ChangeExpiryTest {
     @EnumSource(value = ConflictPolicy.class, names = "LWW")
     void a_value_that_another_replica_took_a_moment_before_wins(ConflictPolicy policy) {
         StorageRig rig = holding(policy);
-        Versioned seen = rig.held("k").versioned();
+        Versioned seen = rig.storedRecord("k").versioned();
         HybridTimestamp before = HybridTimestamp.ofMillis(rig.clock.wallMillis() - 500);
         Versioned elsewhere = seen.write(new Dot("node2@00", 1), before, null, Value.text("new"), policy);
 
         change(rig, seen, Expiry.after(5_000));
         rig.merge(Record.of("k", elsewhere));
-        rig.settle();
+        rig.runUntilIdle();
 
         assertThat(rig.value("k")).isEqualTo("new");
     }

@@ -43,14 +43,14 @@ class DiskTroubleTest {
 
     @Test
     void a_write_below_the_reserve_is_refused_before_it_is_appended_and_reads_go_on() {
-        disk.limitTo(10_000);
+        disk.setCapacity(10_000);
         StorageRig rig = StorageRig.start(
                         disk, StorageRig.with(FsyncPolicy.ALWAYS, 1 << 20, 8_000, false), new Journal())
-                .opened();
+                .assertOpened();
         assertSucceeded(rig.put("a", "x".repeat(2_000)));
         assertThat(code(assertFailed(rig.put("b", "1")))).isEqualTo(FailureCode.DISK_FULL);
         assertThat(rig.value("a")).hasSize(2_000);
-        assertThat(rig.engine.appender().merge(rig.held("a")).sequence())
+        assertThat(rig.engine.appender().merge(rig.storedRecord("a")).sequence())
                 .as("a merge that changes nothing")
                 .isZero();
     }
@@ -59,9 +59,9 @@ class DiskTroubleTest {
     private StorageRig startWithinReserve(ConflictPolicy policy) {
         StorageRig rig = StorageRig.start(
                         disk, StorageRig.with(policy, FsyncPolicy.ALWAYS, 1 << 20, 8_000, false), new Journal())
-                .opened();
+                .assertOpened();
         assertSucceeded(rig.put("large", "x".repeat(3_000)));
-        disk.limitTo(disk.used() + 6_000);
+        disk.setCapacity(disk.usedBytes() + 6_000);
         assertSucceeded(rig.put("small", "notices that there is less room"));
         return rig;
     }
@@ -78,7 +78,7 @@ class DiskTroubleTest {
                 .isEqualTo(FailureCode.DISK_FULL);
         assertSucceeded(rig.snapshot());
         rig.clock.advanceMillis(1_000);
-        rig.settle();
+        rig.runUntilIdle();
 
         assertSucceeded(rig.put("b", "1"));
     }
@@ -100,26 +100,26 @@ class DiskTroubleTest {
     @Test
     void copies_of_deletes_are_taken_within_the_reserve_and_copies_of_values_are_not() {
         StorageRig rig = startWithinReserve(ConflictPolicy.SIBLINGS);
-        Record value = Versions.after(rig.held("small"), "node2@b", 2_000, "2");
-        Record tombstone = Versions.after(rig.held("small"), "node2@b", 2_000, null);
+        Record value = Versions.after(rig.storedRecord("small"), "node2@b", 2_000, "2");
+        Record tombstone = Versions.after(rig.storedRecord("small"), "node2@b", 2_000, null);
 
         assertThatThrownBy(() -> rig.merge(value))
                 .satisfies(refusal -> assertThat(code(refusal)).isEqualTo(FailureCode.DISK_FULL));
         rig.merge(tombstone);
-        rig.settle();
+        rig.runUntilIdle();
 
         assertThat(rig.value("small")).isNull();
     }
 
     @Test
     void writes_are_taken_again_by_themselves_when_there_is_room() {
-        disk.limitTo(10_000);
+        disk.setCapacity(10_000);
         StorageRig rig = StorageRig.start(
                         disk, StorageRig.with(FsyncPolicy.ALWAYS, 1 << 20, 8_000, false), new Journal())
-                .opened();
+                .assertOpened();
         rig.put("a", "x".repeat(2_000));
         assertThat(code(assertFailed(rig.put("b", "1")))).isEqualTo(FailureCode.DISK_FULL);
-        disk.limitTo(100_000);
+        disk.setCapacity(100_000);
         rig.put("b", "2");
         assertThat(code(assertFailed(rig.put("b", "2"))))
                 .as("it looks at the disk no more than once a second")
@@ -137,17 +137,21 @@ class DiskTroubleTest {
         String actor = rig.engine.actor();
         Random random = new Random(Seeds.seed());
         for (long room = 0; room < 700; room += 13) {
-            disk.limitTo(disk.used() + room);
+            disk.setCapacity(disk.usedBytes() + room);
             List<Appended> appended = new ArrayList<>();
             List<Throwable> outcomes = new ArrayList<>();
             appended.add(rig.append("a", "does not fit".repeat(100)));
             appended.add(rig.append("a", "on top of it"));
             appended.add(rig.append("b", "beside it"));
-            appended.forEach(one -> rig.engine.appender().whenDurable(one.sequence(), () -> fail("The write was acknowledged"), outcomes::add));
-            rig.settle();
+            appended.forEach(one -> rig.engine
+                    .appender()
+                    .whenDurable(one.sequence(), () -> fail("The write was acknowledged"), outcomes::add));
+            rig.runUntilIdle();
             assertThat(outcomes).hasSize(3).allMatch(outcome -> code(outcome) == FailureCode.DISK_FULL);
             List<Throwable> late = new ArrayList<>();
-            appended.forEach(one -> rig.engine.appender().whenDurable(one.sequence(), () -> fail("The write was acknowledged"), late::add));
+            appended.forEach(one -> rig.engine
+                    .appender()
+                    .whenDurable(one.sequence(), () -> fail("The write was acknowledged"), late::add));
             assertThat(late).isEqualTo(outcomes);
             assertThat(rig.value("a")).isEqualTo("before");
             assertThat(rig.engine.appender().isPending("a")).isFalse();
@@ -157,20 +161,20 @@ class DiskTroubleTest {
 
             for (int loss = 0; loss < 8; loss++) {
                 FaultyDisk left = disk.afterPowerLoss(random);
-                left.limitTo(Long.MAX_VALUE);
-                StorageRig crashed = rig.restart(left).opened();
+                left.setCapacity(Long.MAX_VALUE);
+                StorageRig crashed = rig.restart(left).assertOpened();
                 assertThat(crashed.notices)
                         .as("taken back means gone from the disk")
                         .isEmpty();
                 crashed.journal.checkAgainst(crashed.engine);
             }
 
-            disk.limitTo(Long.MAX_VALUE);
+            disk.setCapacity(Long.MAX_VALUE);
             rig.clock.advanceMillis(1_000);
             rig.put("a", "refused, but looks again");
             assertSucceeded(rig.put("a", "before"));
         }
-        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
+        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).assertOpened();
         next.journal.checkAgainst(next.engine);
     }
 
@@ -179,11 +183,11 @@ class DiskTroubleTest {
         StorageRig rig = StorageRig.start(disk);
         rig.put("a", "1");
         String actor = rig.engine.actor();
-        disk.limitTo(disk.used() + 1_000);
+        disk.setCapacity(disk.usedBytes() + 1_000);
         assertSucceeded(rig.put("b", "x".repeat(1_000)));
         assertThat(disk.usableBytes()).as("room that the space did not take").isPositive();
         assertThat(rig.engine.actor()).isEqualTo(actor);
-        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
+        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).assertOpened();
         assertThat(next.notices).isEmpty();
         next.journal.checkAgainst(next.engine);
     }
@@ -193,71 +197,71 @@ class DiskTroubleTest {
     void a_disk_that_is_full_and_does_not_say_so_is_tried_less_and_less_often() {
         StorageRig rig = StorageRig.start(disk);
         rig.put("a", "1");
-        disk.limitTo(disk.used());
-        disk.hideLimit();
+        disk.setCapacity(disk.usedBytes());
+        disk.hideCapacity();
         String large = "x".repeat(1_000);
         Set<String> actors = new HashSet<>();
         for (int second = 0; second < 3_600; second++) {
             assertThat(code(assertFailed(rig.put("a", large)))).isEqualTo(FailureCode.DISK_FULL);
             actors.add(rig.engine.actor());
             rig.clock.advanceMillis(1_000);
-            rig.settle();
+            rig.runUntilIdle();
         }
         assertThat(actors).hasSizeBetween(10, 25);
 
-        disk.limitTo(Long.MAX_VALUE);
+        disk.setCapacity(Long.MAX_VALUE);
         rig.clock.advanceMillis(LONGEST_PAUSE_MILLIS);
-        rig.settle();
+        rig.runUntilIdle();
         assertSucceeded(rig.put("a", large));
-        disk.limitTo(disk.used());
+        disk.setCapacity(disk.usedBytes());
         assertThat(code(assertFailed(rig.put("a", large)))).isEqualTo(FailureCode.DISK_FULL);
-        disk.limitTo(Long.MAX_VALUE);
+        disk.setCapacity(Long.MAX_VALUE);
         rig.clock.advanceMillis(1_000);
-        rig.settle();
+        rig.runUntilIdle();
         assertSucceeded(rig.put("a", large), "a second after a batch had landed");
     }
 
     @Test
     void a_disk_too_full_for_the_next_segment_only_refuses() {
         StorageRig rig = StorageRig.start(disk, StorageRig.with(FsyncPolicy.ALWAYS, 300, 0, false), new Journal())
-                .opened();
+                .assertOpened();
         rig.put("a", "x".repeat(300));
         for (int room = 0; room < 100; room += 10) {
-            disk.limitTo(disk.used() + room);
+            disk.setCapacity(disk.usedBytes() + room);
             rig.clock.advanceMillis(LONGEST_PAUSE_MILLIS);
             rig.put("a", "refused, but looks again");
             assertThat(code(assertFailed(rig.put("a", "y".repeat(300))))).isEqualTo(FailureCode.DISK_FULL);
             assertThat(disk.files()).doesNotContainKey("wal-2.ndjson");
         }
-        disk.limitTo(Long.MAX_VALUE);
+        disk.setCapacity(Long.MAX_VALUE);
         rig.clock.advanceMillis(LONGEST_PAUSE_MILLIS);
         rig.put("a", "refused, but looks again");
         assertSucceeded(rig.put("a", "z"));
         assertThat(disk.files()).containsKey("wal-2.ndjson");
-        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
+        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).assertOpened();
         next.journal.checkAgainst(next.engine);
     }
 
     @Test
     void a_log_that_can_open_no_next_segment_goes_on_in_the_last_and_tries_again_later() {
         StorageRig rig = StorageRig.start(disk, StorageRig.with(FsyncPolicy.ALWAYS, 300, 0, false), new Journal())
-                .opened();
-        disk.refuseToOpen("wal-2.ndjson"::equals);
+                .assertOpened();
+        disk.failOpensOf("wal-2.ndjson"::equals);
         for (int i = 0; i < 10; i++) {
             assertSucceeded(rig.put("key" + i, "x".repeat(100)));
         }
         rig.assertNoFatalError();
         assertThat(disk.files()).doesNotContainKey("wal-2.ndjson");
-        StorageRig crashed = rig.restart(disk.afterPowerLoss(() -> false)).opened();
+        StorageRig crashed = rig.restart(disk.afterPowerLoss(() -> false)).assertOpened();
         assertThat(crashed.notices).isEmpty();
         crashed.journal.checkAgainst(crashed.engine);
 
-        disk.refuseToOpen(name -> false);
+        disk.failOpensOf(name -> false);
         for (int i = 0; i < 3; i++) {
             assertSucceeded(rig.put("later" + i, "x".repeat(300)));
         }
         assertThat(disk.files()).containsKey("wal-2.ndjson");
-        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
+        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).assertOpened();
         next.journal.checkAgainst(next.engine);
     }
 
@@ -265,13 +269,13 @@ class DiskTroubleTest {
     void a_snapshot_that_can_open_no_next_segment_fails_and_the_store_goes_on() {
         StorageRig rig = StorageRig.start(disk);
         rig.put("a", "1");
-        disk.refuseToOpen("wal-2.ndjson"::equals);
+        disk.failOpensOf("wal-2.ndjson"::equals);
         assertFailed(rig.snapshot());
         rig.assertNoFatalError();
         assertSucceeded(rig.put("a", "2"));
-        disk.refuseToOpen(name -> false);
+        disk.failOpensOf(name -> false);
         assertThat(assertSucceeded(rig.snapshot()).records()).isEqualTo(1);
-        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
+        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).assertOpened();
         next.journal.checkAgainst(next.engine);
     }
 
@@ -288,7 +292,7 @@ class DiskTroubleTest {
             for (boolean salvage : new boolean[] {false, true}) {
                 StorageSettings settings = StorageRig.with(FsyncPolicy.ALWAYS, 1 << 20, 0, salvage);
                 StorageException refusal =
-                        StorageRig.start(disk, settings, rig.journal).refused();
+                        StorageRig.start(disk, settings, rig.journal).assertOpenRefused();
                 assertThat(refusal.kind()).isEqualTo(StorageException.Kind.IO);
                 assertThat(refusal)
                         .hasMessageContaining("while reading " + file + " (Input/output error)")
@@ -309,7 +313,7 @@ class DiskTroubleTest {
         Appended queued = rig.append("b", "3");
         rig.engine.appender().whenDurable(flying.sequence(), () -> fail("The write was acknowledged"), outcomes::add);
         rig.engine.appender().whenDurable(queued.sequence(), () -> fail("The write was acknowledged"), outcomes::add);
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(outcomes).hasSize(2).allMatch(outcome -> code(outcome) == FailureCode.OUTCOME_UNKNOWN);
         assertThat(rig.fatal).hasMessageContaining("wal-1.ndjson");
         assertThat(rig.value("a")).isEqualTo("1");
@@ -328,7 +332,7 @@ class DiskTroubleTest {
         StorageRig rig = StorageRig.start(disk);
         rig.put("a", "1");
         disk.failSyncsOf(name -> {
-            disk.limitTo(0);
+            disk.setCapacity(0);
             return true;
         });
 
@@ -338,8 +342,10 @@ class DiskTroubleTest {
                 .isInstanceOfSatisfying(FsyncFailedException.class, failed -> assertThat(failed.isForWantOfRoom())
                         .isTrue())
                 .hasMessage("The fsync of wal-1.ndjson failed: The disk that holds /test is full");
-        disk.limitTo(Long.MAX_VALUE);
-        assertThat(code(assertFailed(rig.put("a", "3")))).as("never tried again").isEqualTo(FailureCode.NOT_READY);
+        disk.setCapacity(Long.MAX_VALUE);
+        assertThat(code(assertFailed(rig.put("a", "3"))))
+                .as("never tried again")
+                .isEqualTo(FailureCode.NOT_READY);
     }
 
     @Test
@@ -348,13 +354,13 @@ class DiskTroubleTest {
         rig.put("a", "1");
         disk.failSyncsOf("wal-1.ndjson"::equals);
         rig.append("a", "2");
-        rig.settle();
+        rig.runUntilIdle();
         // The cache shows the batch, the disk never got it, and the kernel holds its pages for written.
         disk.failSyncsOf(name -> false);
-        StorageRig next = rig.restart(disk.afterKill()).opened();
+        StorageRig next = rig.restart(disk.afterKill()).assertOpened();
         assertThat(next.value("a")).isEqualTo("2");
         StorageRig afterPowerLoss =
-                next.restart(disk.afterPowerLoss(() -> false)).opened();
+                next.restart(disk.afterPowerLoss(() -> false)).assertOpened();
         assertThat(afterPowerLoss.value("a")).isEqualTo("2");
         assertThat(afterPowerLoss.notices).isEmpty();
     }
@@ -363,29 +369,29 @@ class DiskTroubleTest {
     void the_first_batch_of_a_log_is_written_again_with_its_header() {
         disk.failSyncsOf("wal-1.ndjson"::equals);
         StorageRig broken = StorageRig.start(disk, StorageRig.settings(), new Journal());
-        assertThat(broken.refused().kind()).isEqualTo(StorageException.Kind.IO);
+        assertThat(broken.assertOpenRefused().kind()).isEqualTo(StorageException.Kind.IO);
         disk.failSyncsOf(name -> false);
-        StorageRig rig = broken.restart(disk.afterKill()).opened();
+        StorageRig rig = broken.restart(disk.afterKill()).assertOpened();
         rig.put("a", "1");
-        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
+        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).assertOpened();
         assertThat(next.value("a")).isEqualTo("1");
     }
 
     @Test
     void a_timed_fsync_that_fails_ends_the_store() {
         StorageRig rig = StorageRig.start(disk, StorageRig.with(FsyncPolicy.INTERVAL, 1 << 20, 0, false), new Journal())
-                .opened();
+                .assertOpened();
         rig.put("a", "1");
         disk.failSyncsOf("wal-1.ndjson"::equals);
         rig.clock.advanceMillis(100);
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(rig.hasFatalError()).isTrue();
     }
 
     @Test
     void an_fsync_of_the_directory_that_fails_ends_the_store() {
         StorageRig rig = StorageRig.start(disk, StorageRig.with(FsyncPolicy.ALWAYS, 300, 0, false), new Journal())
-                .opened();
+                .assertOpened();
         rig.put("a", "x".repeat(300));
         disk.failSyncsOf("."::equals);
         assertThat(code(assertFailed(rig.put("a", "2")))).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
@@ -395,7 +401,7 @@ class DiskTroubleTest {
     @Test
     void an_fsync_that_failed_is_not_tried_again_by_what_was_already_waiting_for_the_disk() {
         StorageRig rig = StorageRig.start(disk, StorageRig.with(FsyncPolicy.INTERVAL, 1 << 20, 0, false), new Journal())
-                .opened();
+                .assertOpened();
         rig.put("a", "1");
         rig.clock.advanceMillis(100);
         rig.scheduler.runOne();
@@ -404,7 +410,7 @@ class DiskTroubleTest {
         rig.engine.close(closed::add);
         int[] syncs = new int[1];
         disk.failSyncsOf(name -> syncs[0]++ == 0);
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(rig.fatal).hasMessageContaining("wal-1.ndjson");
         assertThat(closed).containsExactly(rig.fatal);
         assertThat(syncs[0]).as("fsyncs after the one that failed").isEqualTo(1);
@@ -419,11 +425,11 @@ class DiskTroubleTest {
             rig.put("a", "1");
             List<Throwable> outcomes = new ArrayList<>();
             rig.engine.metadata().replaceFile("cluster.json", new byte[] {1}, outcomes::add);
-            rig.settle();
+            rig.runUntilIdle();
             assertThat(outcomes).containsOnlyNulls();
             fresh.failSyncsOf(failing::equals);
             rig.engine.metadata().replaceFile("cluster.json", new byte[] {2}, outcomes::add);
-            rig.settle();
+            rig.runUntilIdle();
             assertThat(code(outcomes.get(1))).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
             assertThat(rig.hasFatalError()).isTrue();
             rig.engine.metadata().replaceFile("cluster.json", new byte[] {3}, outcomes::add);
@@ -437,13 +443,13 @@ class DiskTroubleTest {
         StorageRig rig = StorageRig.start(disk);
         List<Throwable> outcomes = new ArrayList<>();
         rig.engine.metadata().replaceFile("cluster.json", new byte[] {1}, outcomes::add);
-        rig.settle();
-        disk.limitTo(disk.used() + 50);
+        rig.runUntilIdle();
+        disk.setCapacity(disk.usedBytes() + 50);
         rig.engine.metadata().replaceFile("cluster.json", new byte[60], outcomes::add);
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(code(outcomes.get(1))).isEqualTo(FailureCode.DISK_FULL);
         assertThat(disk.files().get("cluster.json")).isEqualTo(new byte[] {1});
-        disk.limitTo(Long.MAX_VALUE);
+        disk.setCapacity(Long.MAX_VALUE);
         assertSucceeded(rig.put("a", "1"));
     }
 
@@ -455,7 +461,7 @@ class DiskTroubleTest {
         List<String> events = new ArrayList<>();
         rig.engine.metadata().replaceFile("cluster.json", new byte[] {1}, outcome -> events.add("list"));
         rig.engine.snapshots().take(done -> events.add("snapshot"), failure -> events.add("no snapshot"));
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(events).containsExactly("no snapshot", "list");
         assertThat(disk.files()).doesNotContainKey(SnapshotWriter.FILE);
     }

@@ -9,7 +9,7 @@ import io.kvorum.storage.Journal;
 import io.kvorum.storage.StorageRig;
 import io.kvorum.storage.metadata.SealedJson;
 import io.kvorum.testing.FaultyDisk;
-import io.kvorum.testing.Rot;
+import io.kvorum.testing.FileCorruption;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,7 +27,7 @@ class FileScrubTest {
                         FaultyDisk.overwritable(),
                         StorageRig.with(FsyncPolicy.ALWAYS, 700, 0, false).with(engine),
                         new Journal())
-                .opened();
+                .assertOpened();
         rig.engine.scrub().start();
         rig.engine
                 .metadata()
@@ -46,15 +46,15 @@ class FileScrubTest {
 
     private static void pass(StorageRig rig) {
         rig.clock.advanceMillis(FileScrub.MIN_PAUSE_MILLIS);
-        rig.settle();
+        rig.runUntilIdle();
         // The pause after the table's file.
         rig.clock.advanceMillis(100);
-        rig.settle();
+        rig.runUntilIdle();
     }
 
     private static void assertStartsWithAllWrites(StorageRig rig) {
         rig.assertNoFatalError();
-        StorageRig next = rig.restart(rig.disk.afterPowerLoss(() -> false)).opened();
+        StorageRig next = rig.restart(rig.disk.afterPowerLoss(() -> false)).assertOpened();
         rig.journal.checkAgainst(next.engine);
         assertThat(next.disk.files().get("cluster.json"))
                 .isEqualTo(new SealedJson().put("epoch", 1).seal());
@@ -64,9 +64,9 @@ class FileScrubTest {
     @CsvSource({"MEMORY, 0", "MEMORY, 5", "DISK, 0", "DISK, 1"})
     void any_damage_to_any_file_is_reported_once_and_rewritten(EngineType engine, int logged) {
         for (String file : rewritableFiles(running(engine, logged))) {
-            for (Rot rot : Rot.values()) {
+            for (FileCorruption rot : FileCorruption.values()) {
                 StorageRig rig = running(engine, logged);
-                rot.strike(rig.disk, file);
+                rot.inject(rig.disk, file);
 
                 pass(rig);
                 pass(rig);
@@ -84,9 +84,9 @@ class FileScrubTest {
     @CsvSource({"MEMORY, 0", "MEMORY, 5", "DISK, 0"})
     void a_clean_stop_leaves_no_damage_behind(EngineType engine, int logged) {
         for (String file : rewritableFiles(running(engine, logged))) {
-            for (Rot rot : Rot.values()) {
+            for (FileCorruption rot : FileCorruption.values()) {
                 StorageRig rig = running(engine, logged);
-                rot.strike(rig.disk, file);
+                rot.inject(rig.disk, file);
 
                 assertSucceeded(rig.close());
 
@@ -159,8 +159,8 @@ class FileScrubTest {
     @Test
     void a_failed_rewrite_is_retried_without_piling_up_files_or_messages() {
         StorageRig rig = running(EngineType.MEMORY, 0);
-        Rot.FLIPPED.strike(rig.disk, SNAPSHOT);
-        rig.disk.refuseToOpen(name -> name.startsWith(SNAPSHOT));
+        FileCorruption.FLIPPED.inject(rig.disk, SNAPSHOT);
+        rig.disk.failOpensOf(name -> name.startsWith(SNAPSHOT));
         pass(rig);
         Set<String> files = rig.disk.files().keySet();
 
@@ -168,7 +168,7 @@ class FileScrubTest {
         assertThat(rig.disk.files()).containsOnlyKeys(files);
         assertThat(rig.notices).hasSize(2).last().asString().contains("could not be rewritten");
 
-        rig.disk.refuseToOpen(name -> false);
+        rig.disk.failOpensOf(name -> false);
         pass(rig);
         assertStartsWithAllWrites(rig);
     }
@@ -176,7 +176,7 @@ class FileScrubTest {
     @Test
     void a_damaged_table_file_is_counted_in_each_pass_while_the_node_serves() {
         StorageRig rig = running(EngineType.DISK, 0);
-        Rot.FLIPPED.strike(rig.disk, "table-1");
+        FileCorruption.FLIPPED.inject(rig.disk, "table-1");
 
         pass(rig);
         pass(rig);

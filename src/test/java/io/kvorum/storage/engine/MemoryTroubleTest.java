@@ -37,8 +37,8 @@ class MemoryTroubleTest {
 
     @Test
     void a_full_store_refuses_what_takes_more_room_and_nothing_else() {
-        StorageRig rig = StorageRig.start(disk, StorageRig.small(LIMIT, 0), new Journal())
-                .opened();
+        StorageRig rig = StorageRig.start(disk, StorageRig.withMemoryLimits(LIMIT, 0), new Journal())
+                .assertOpened();
         int keys = fill(rig);
         assertThat(keys).isGreaterThan(10);
 
@@ -61,8 +61,8 @@ class MemoryTroubleTest {
     /** Else a clean-up of ids that do not exist fills the memory with their tombstones. */
     @Test
     void a_full_store_refuses_to_delete_what_it_never_heard_of() {
-        StorageRig rig = StorageRig.start(disk, StorageRig.small(LIMIT, 0), new Journal())
-                .opened();
+        StorageRig rig = StorageRig.start(disk, StorageRig.withMemoryLimits(LIMIT, 0), new Journal())
+                .assertOpened();
         fill(rig);
         int held = rig.engine.store().size();
         assertThat(code(assertFailed(rig.put("unknown", null)))).isEqualTo(FailureCode.MEMORY_FULL);
@@ -73,10 +73,10 @@ class MemoryTroubleTest {
 
     @Test
     void what_a_full_store_holds_it_holds_after_a_start() {
-        StorageRig rig = StorageRig.start(disk, StorageRig.small(LIMIT, 0), new Journal())
-                .opened();
+        StorageRig rig = StorageRig.start(disk, StorageRig.withMemoryLimits(LIMIT, 0), new Journal())
+                .assertOpened();
         int keys = fill(rig);
-        StorageRig restarted = rig.restart(disk.afterKill()).opened();
+        StorageRig restarted = rig.restart(disk.afterKill()).assertOpened();
         assertThat(restarted.engine.store().liveKeys()).isEqualTo(keys);
         assertThat(code(assertFailed(restarted.put("one more", "v")))).isEqualTo(FailureCode.MEMORY_FULL);
     }
@@ -97,8 +97,8 @@ class MemoryTroubleTest {
     /** Who wrote gives up at some time, but what was appended stays, and others write on. */
     @Test
     void what_waits_for_a_disk_that_hangs_takes_no_more_memory_than_records_leave() {
-        StorageRig rig = StorageRig.start(disk, StorageRig.small(LIMIT, 0), new Journal())
-                .opened();
+        StorageRig rig = StorageRig.start(disk, StorageRig.withMemoryLimits(LIMIT, 0), new Journal())
+                .assertOpened();
         int taken = fillQueue(rig, VALUE);
         assertThat(taken).isBetween(10, 50);
         Record foreign = Versions.first("from elsewhere", "node2@1", 1, VALUE);
@@ -107,15 +107,15 @@ class MemoryTroubleTest {
         assertThat(code(catchThrowable(() -> rig.engine.appender().receive(foreign))))
                 .isEqualTo(FailureCode.OVERLOADED);
 
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(rig.engine.store().liveKeys()).isEqualTo(taken);
         assertSucceeded(rig.put("k" + taken, VALUE), "when the disk goes on");
     }
 
     @Test
     void what_waits_has_memory_beside_records_that_fill_theirs() {
-        StorageRig rig = StorageRig.start(disk, StorageRig.small(LIMIT, LIMIT / 4), new Journal())
-                .opened();
+        StorageRig rig = StorageRig.start(disk, StorageRig.withMemoryLimits(LIMIT, LIMIT / 4), new Journal())
+                .assertOpened();
         fill(rig);
         assertThat(fillQueue(rig, VALUE.replace('x', 'y'))).isBetween(2, 10);
     }
@@ -125,12 +125,12 @@ class MemoryTroubleTest {
     void a_commit_that_ran_out_of_memory_ends_the_store_and_a_start_has_all_of_it() {
         StorageRig rig = StorageRig.start(disk);
         rig.put("before", "1");
-        rig.commitFailure = new OutOfMemoryError("Java heap space");
+        rig.injectedCommitError = new OutOfMemoryError("Java heap space");
 
         Throwable unknown = assertFailed(rig.put("k", "1"));
         assertThat(code(unknown)).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
         assertThat(unknown).hasMessageContaining("ran out of memory").hasMessageNotContaining("disk");
-        assertThat(rig.fatal).isSameAs(rig.commitFailure);
+        assertThat(rig.fatal).isSameAs(rig.injectedCommitError);
         assertThat(code(assertFailed(rig.put("k", "2")))).isEqualTo(FailureCode.NOT_READY);
         assertThat(assertFailed(rig.put("k", "2"))).hasMessageContaining("ran out of memory (Java heap space)");
         assertThat(assertFailed(rig.close())).isSameAs(rig.fatal);

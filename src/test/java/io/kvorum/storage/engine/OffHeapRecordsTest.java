@@ -132,11 +132,11 @@ class OffHeapRecordsTest {
     void a_store_far_beyond_its_limit_takes_no_longer_record_for_a_value_of_the_same_length() {
         StorageSettings settings = StorageRig.with(new MemorySettings(100_000, 0, 0, OFF_HEAP));
         StorageRig rig =
-                StorageRig.start(new FaultyDisk(), settings, new Journal()).opened();
+                StorageRig.start(new FaultyDisk(), settings, new Journal()).assertOpened();
         assertSucceeded(rig.put("small", "v"));
         assertSucceeded(rig.put("large", "x".repeat(150_000)));
         Record ofAnotherActor =
-                Versions.after(rig.held("small"), "node2@0123456789abcdef", rig.clock.wallMillis() + 1, "w");
+                Versions.after(rig.storedRecord("small"), "node2@0123456789abcdef", rig.clock.wallMillis() + 1, "w");
 
         assertThatThrownBy(() -> rig.merge(ofAnotherActor)).hasMessageContaining("Give the node more memory");
         assertSucceeded(rig.put("small", "w"));

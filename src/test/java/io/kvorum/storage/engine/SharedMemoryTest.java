@@ -20,7 +20,7 @@ class SharedMemoryTest {
     private final FaultyDisk disk = new FaultyDisk();
     private Heap.Pressure pressure = Heap.Pressure.LOW;
     private StorageRig rig = StorageRig.start(disk, StorageRig.with(MEMORY.sharing(grown -> pressure)), new Journal())
-            .opened();
+            .assertOpened();
 
     /** Returns how many keys fitted in, up to 300. */
     private int fill(String prefix) {
@@ -47,7 +47,7 @@ class SharedMemoryTest {
 
         pressure = Heap.Pressure.LOW;
         rig.clock.advanceMillis(MemoryLimit.POLL_MILLIS);
-        rig.settle();
+        rig.runUntilIdle();
 
         assertThat(rig.engine.capacity().writeProgress().memoryFull()).isFalse();
         assertThat(fill("new")).isEqualTo(300);
@@ -61,8 +61,7 @@ class SharedMemoryTest {
         assertSucceeded(rig.put("old0", VALUE));
         assertSucceeded(rig.put("vertx/shop/members/a", "10"));
         assertSucceeded(rig.put("unknown", null));
-        IntStream.range(0, 100)
-                .forEach(i -> assertSucceeded(rig.put("old" + i, null)));
+        IntStream.range(0, 100).forEach(i -> assertSucceeded(rig.put("old" + i, null)));
         assertThat(fill("new")).as("in the room that the deletes made").isBetween(50, 100);
     }
 
@@ -94,7 +93,7 @@ class SharedMemoryTest {
         int members = fill("vertx/shop/members/a");
 
         rig.engine.removeAll(IntStream.range(0, members)
-                .mapToObj(i -> rig.held("vertx/shop/members/a" + i))
+                .mapToObj(i -> rig.storedRecord("vertx/shop/members/a" + i))
                 .toList());
 
         assertThat(fill("vertx/shop/members/b")).isBetween(members - 1, members);
@@ -105,7 +104,7 @@ class SharedMemoryTest {
         fill("old");
 
         rig = StorageRig.start(disk.afterKill(), StorageRig.with(MEMORY.limitedTo(100_000)), rig.journal)
-                .opened();
+                .assertOpened();
 
         assertThat(rig.engine.store().liveKeys()).isEqualTo(300);
         assertThat(assertFailed(rig.put("new", "v"))).hasMessageContaining("storage.memoryBytes");

@@ -60,20 +60,20 @@ class StorageEngineTest {
     void a_written_value_is_read_back_once_it_is_durable() {
         assertSucceeded(rig.put("hello", "world"));
         assertThat(rig.value("hello")).isEqualTo("world");
-        assertThat(rig.held("other")).isNull();
+        assertThat(rig.storedRecord("other")).isNull();
     }
 
     @Test
     void a_read_sees_durable_state_only_and_a_write_sees_what_is_pending() {
         Appended first = rig.append("k", "1");
-        assertThat(rig.held("k")).isNull();
+        assertThat(rig.storedRecord("k")).isNull();
         Appended second = rig.append("k", "2");
         assertThat(second.record()
                         .versioned()
                         .context()
                         .covers(first.record().versioned().siblings().get(0).dot()))
                 .isTrue();
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(rig.value("k")).isEqualTo("2");
     }
 
@@ -85,7 +85,7 @@ class StorageEngineTest {
         assertThat(events).isEmpty();
         FaultyDisk crashed = disk.afterPowerLoss(() -> false);
         assertThat(StorageRig.start(crashed).value("k")).isNull();
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(events).containsExactly("durable");
         assertThat(StorageRig.start(disk.afterPowerLoss(() -> false)).value("k"))
                 .isEqualTo("1");
@@ -96,7 +96,7 @@ class StorageEngineTest {
         rig.append("a", "1");
         rig.append("b", "2");
         rig.append("c", "3");
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(rig.batches).containsExactly(1, 2);
         assertThat(rig.journal.acknowledged()).hasSize(3);
     }
@@ -107,7 +107,7 @@ class StorageEngineTest {
         for (int i = 0; i < 40; i++) {
             rig.append("k" + i, "x");
         }
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(rig.batches).containsExactly(1, 16, 16, 8);
     }
 
@@ -118,7 +118,7 @@ class StorageEngineTest {
         rig.append("b", "x".repeat(50_000));
         rig.append("c", "x".repeat(100_000));
         rig.append("d", "x");
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(rig.batches).containsExactly(1, 1, 1, 1, 1);
         assertThat(rig.journal.acknowledged()).hasSize(5);
     }
@@ -158,7 +158,7 @@ class StorageEngineTest {
         rig.put("k", null);
         assertThat(rig.engine.store().liveKeys()).isZero();
         assertThat(rig.engine.store().size()).isEqualTo(2);
-        assertThat(rig.held("k").versioned().siblings()).singleElement().matches(Sibling::isTombstone);
+        assertThat(rig.storedRecord("k").versioned().siblings()).singleElement().matches(Sibling::isTombstone);
         rig.put("k", "2");
         assertThat(rig.engine.store().liveKeys()).isEqualTo(1);
     }
@@ -168,9 +168,9 @@ class StorageEngineTest {
         Record incoming = foreign("k", "node2@00", 3, now(), "theirs");
         Appended appended = rig.engine.appender().merge(incoming);
         assertThat(appended.record().line()).isSameAs(incoming.line());
-        rig.settle();
-        assertThat(rig.held("k")).isEqualTo(incoming);
-        assertThat(StorageRig.start(disk.afterKill()).held("k")).isEqualTo(incoming);
+        rig.runUntilIdle();
+        assertThat(rig.storedRecord("k")).isEqualTo(incoming);
+        assertThat(StorageRig.start(disk.afterKill()).storedRecord("k")).isEqualTo(incoming);
     }
 
     @Test
@@ -179,26 +179,26 @@ class StorageEngineTest {
         long sequence = rig.engine.appender().merge(incoming).sequence();
         assertThat(sequence).isPositive();
         assertThat(rig.engine.appender().merge(incoming).sequence()).isEqualTo(sequence);
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(rig.engine.appender().merge(incoming).sequence()).isZero();
         assertThat(rig.engine
                         .appender()
                         .merge(Record.of("empty", Versioned.empty()))
                         .sequence())
                 .isZero();
-        assertThat(rig.held("empty")).isNull();
-        rig.settle();
+        assertThat(rig.storedRecord("empty")).isNull();
+        rig.runUntilIdle();
         assertThat(rig.batches).containsExactly(1);
     }
 
     @Test
     void a_merge_joins_what_is_held_and_what_came() {
         rig.put("k", "mine");
-        Record mine = rig.held("k");
+        Record mine = rig.storedRecord("k");
         Record incoming = foreign("k", "node2@00", 3, now().next(), "theirs");
         Record joined = rig.engine.appender().merge(incoming).record();
         assertThat(joined.versioned()).isEqualTo(mine.versioned().merge(incoming.versioned(), ConflictPolicy.LWW));
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(rig.value("k")).isEqualTo("theirs");
     }
 
@@ -214,7 +214,7 @@ class StorageEngineTest {
         long right = rig.clock.wallMillis();
         rig.clock.setWallMillis(right + 3_600_000);
         rig.put("written meanwhile", "1");
-        Record wrong = rig.held("written meanwhile");
+        Record wrong = rig.storedRecord("written meanwhile");
         rig.clock.setWallMillis(right);
 
         StorageRig restarted = StorageRig.start(disk.afterKill());
@@ -224,10 +224,10 @@ class StorageEngineTest {
                     .isLessThan(HybridTimestamp.ofMillis(right + 1_000));
             ContextToken seen = ContextToken.of(wrong.versioned());
             Record next = node.append("written meanwhile", "2", seen).record();
-            StorageRig replica = StorageRig.start(FaultyDisk.holding(disk.files()));
+            StorageRig replica = StorageRig.start(FaultyDisk.withFiles(disk.files()));
             replica.clock.setWallMillis(right);
             replica.engine.appender().merge(next);
-            replica.settle();
+            replica.runUntilIdle();
             assertThat(replica.value("written meanwhile")).isEqualTo("2");
         }
     }
@@ -236,7 +236,7 @@ class StorageEngineTest {
     void what_a_node_takes_over_is_taken_whatever_its_timestamp_says() {
         Record incoming = foreign("k", "node2@00", 1, HybridTimestamp.ofMillis(rig.clock.wallMillis() + 10_001), "x");
         rig.engine.appender().receive(incoming);
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(rig.value("k")).isEqualTo("x");
     }
 
@@ -244,8 +244,8 @@ class StorageEngineTest {
     void a_merge_from_a_clock_too_far_ahead_is_refused() {
         Record incoming = foreign("k", "node2@00", 1, HybridTimestamp.ofMillis(rig.clock.wallMillis() + 10_001), "x");
         assertRefused(FailureCode.CLOCK_SKEW, () -> rig.engine.appender().merge(incoming));
-        rig.settle();
-        assertThat(rig.held("k")).isNull();
+        rig.runUntilIdle();
+        assertThat(rig.storedRecord("k")).isNull();
     }
 
     @Test
@@ -262,7 +262,7 @@ class StorageEngineTest {
         ContextToken seen = new ContextToken(VectorClock.of(new Dot(second, 50)), HybridTimestamp.ZERO);
         rig.append("k", "3", seen);
         assertThat(rig.engine.actor()).isNotEqualTo(second);
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(rig.value("k")).isEqualTo("3");
     }
 
@@ -317,29 +317,30 @@ class StorageEngineTest {
                 false,
                 EngineType.MEMORY);
         StorageRig many =
-                StorageRig.start(new FaultyDisk(), siblings, new Journal()).opened();
+                StorageRig.start(new FaultyDisk(), siblings, new Journal()).assertOpened();
         for (int i = 0; i < 4; i++) {
             many.write("k", Value.text("v" + i), null);
         }
         assertRefused(FailureCode.TOO_MANY_SIBLINGS, () -> many.write("k", Value.text("v4"), null));
         many.engine.appender().merge(foreign("k", "node2@00", 1, now(), "a merge is always taken"));
-        many.settle();
-        assertThat(many.held("k").versioned().siblings()).hasSize(5);
+        many.runUntilIdle();
+        assertThat(many.storedRecord("k").versioned().siblings()).hasSize(5);
 
-        Sibling one = many.held("k").versioned().siblings().get(4);
+        Sibling one = many.storedRecord("k").versioned().siblings().get(4);
         ContextToken covering = new ContextToken(VectorClock.of(one.dot()), one.timestamp());
         many.write("k", Value.text("as many as before"), covering);
-        many.settle();
-        assertThat(many.held("k").versioned().siblings()).hasSizeLessThanOrEqualTo(5);
-        many.write("k", Value.text("all"), ContextToken.of(many.held("k").versioned()));
-        many.settle();
-        assertThat(many.held("k").versioned().siblings()).hasSize(1);
+        many.runUntilIdle();
+        assertThat(many.storedRecord("k").versioned().siblings()).hasSizeLessThanOrEqualTo(5);
+        many.write(
+                "k", Value.text("all"), ContextToken.of(many.storedRecord("k").versioned()));
+        many.runUntilIdle();
+        assertThat(many.storedRecord("k").versioned().siblings()).hasSize(1);
     }
 
     @Test
     void durability_can_be_asked_for_late() {
         Appended appended = rig.append("k", "1");
-        rig.settle();
+        rig.runUntilIdle();
         AtomicReference<String> answer = new AtomicReference<>();
         rig.engine.appender().whenDurable(appended.sequence(), () -> answer.set("now"), failure -> {});
         assertThat(answer).hasValue("now");
@@ -358,7 +359,7 @@ class StorageEngineTest {
         };
         rig.engine.appender().whenDurable(appended.sequence(), faulty, failure -> {});
         rig.engine.appender().whenDurable(appended.sequence(), () -> told.add("second"), failure -> {});
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(told).containsExactly("second");
         assertThat(rig.notices).singleElement().asString().contains("a bug");
     }
@@ -388,7 +389,7 @@ class StorageEngineTest {
             engine.appender().whenDurable(appended.sequence(), () -> durable.add(appended), failure -> {});
         }
         assertThat(durable).hasSize(10);
-        assertThat(StorageRig.held(engine, "k")
+        assertThat(StorageRig.storedRecord(engine, "k")
                         .versioned()
                         .siblings()
                         .get(0)
@@ -409,10 +410,11 @@ class StorageEngineTest {
                 "empty",
                 new Value(new byte[0], "text/plain"));
         values.forEach((key, value) -> rig.write(key, value, null));
-        rig.settle();
+        rig.runUntilIdle();
         StorageRig next = StorageRig.start(disk.afterKill());
         assertThat(next.notices).isEmpty();
-        values.forEach((key, value) ->
-                assertThat(next.held(key).versioned().siblings().get(0).value()).isEqualTo(value));
+        values.forEach((key, value) -> assertThat(
+                        next.storedRecord(key).versioned().siblings().get(0).value())
+                .isEqualTo(value));
     }
 }

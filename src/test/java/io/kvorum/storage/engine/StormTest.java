@@ -34,7 +34,7 @@ class StormTest {
     }
 
     private void weather() {
-        rig = StorageRig.start(disk, SETTINGS, new Journal()).opened();
+        rig = StorageRig.start(disk, SETTINGS, new Journal()).assertOpened();
         for (int day = 0; day < 12; day++) {
             for (int i = random.nextInt(40); i >= 0; i--) {
                 something();
@@ -54,9 +54,9 @@ class StormTest {
         } else if (what < 16) {
             rig.engine.snapshots().take(done -> {}, failure -> {});
         } else if (what < 17) {
-            disk.limitTo(disk.used() + random.nextInt(3_000));
+            disk.setCapacity(disk.usedBytes() + random.nextInt(3_000));
         } else if (what < 19) {
-            disk.limitTo(Long.MAX_VALUE);
+            disk.setCapacity(Long.MAX_VALUE);
         } else {
             rig.clock.advanceMillis(random.nextInt(1_500));
         }
@@ -84,12 +84,12 @@ class StormTest {
         int how = random.nextInt(5);
         String before = rig.engine.actor();
         if (how == 0) {
-            disk.limitTo(Long.MAX_VALUE);
+            disk.setCapacity(Long.MAX_VALUE);
             assertSucceeded(rig.close());
         } else if (how == 1) {
             disk.losePowerAt(random.nextInt(60));
             rig.engine.snapshots().take(done -> {}, failure -> {});
-            rig.settle();
+            rig.runUntilIdle();
         } else if (how == 2) {
             // Not of the directory: a file system that cannot keep its own directories stops altogether.
             boolean log = random.nextBoolean();
@@ -100,8 +100,8 @@ class StormTest {
         }
         disk.failSyncsOf(name -> false);
         disk = random.nextBoolean() ? disk.afterKill() : disk.afterPowerLoss(random);
-        disk.limitTo(Long.MAX_VALUE);
-        rig = rig.restart(disk).opened();
+        disk.setCapacity(Long.MAX_VALUE);
+        rig = rig.restart(disk).assertOpened();
         assertThat(rig.engine.actor().equals(before))
                 .as("the actor is kept after a clean shutdown only")
                 .isEqualTo(how == 0);

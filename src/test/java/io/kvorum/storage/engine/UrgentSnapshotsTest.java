@@ -24,7 +24,7 @@ class UrgentSnapshotsTest {
 
     private StorageRig start(long offHeapBytes) {
         MemorySettings memory = new MemorySettings(LIMIT, 0, 0, offHeapBytes, 8_192);
-        return StorageRig.start(disk, StorageRig.with(memory), new Journal()).opened();
+        return StorageRig.start(disk, StorageRig.with(memory), new Journal()).assertOpened();
     }
 
     private static void remove(StorageRig rig, String key) {
@@ -32,9 +32,9 @@ class UrgentSnapshotsTest {
     }
 
     private static void finishSnapshot(StorageRig rig) {
-        rig.settle();
+        rig.runUntilIdle();
         rig.clock.advanceMillis(100);
-        rig.settle();
+        rig.runUntilIdle();
     }
 
     @ParameterizedTest
@@ -49,7 +49,7 @@ class UrgentSnapshotsTest {
             }
             if (i % 7 == 0) {
                 StorageRig restarted =
-                        rig.restart(FaultyDisk.holding(disk.files())).opened();
+                        rig.restart(FaultyDisk.withFiles(disk.files())).assertOpened();
                 assertThat(restarted.engine.capacity().freeRecordMemory()).isGreaterThan(-LIMIT / 6);
             }
             finishSnapshot(rig);
@@ -82,16 +82,17 @@ class UrgentSnapshotsTest {
     void a_snapshot_that_failed_is_tried_again_after_a_pause() {
         StorageRig rig = start(0);
         fillAndEmpty(rig);
-        disk.limitTo(0);
+        disk.setCapacity(0);
         finishSnapshot(rig);
         assertThat(rig.notices)
                 .filteredOn(notice -> notice.startsWith("The snapshot failed"))
                 .hasSize(1);
 
-        disk.limitTo(1 << 30);
+        disk.setCapacity(1 << 30);
         rig.clock.advanceMillis(Snapshots.RETRY_MILLIS);
-        rig.settle();
+        rig.runUntilIdle();
 
-        assertThat(rig.restart(disk.afterKill()).opened().engine.store().size()).isZero();
+        assertThat(rig.restart(disk.afterKill()).assertOpened().engine.store().size())
+                .isZero();
     }
 }

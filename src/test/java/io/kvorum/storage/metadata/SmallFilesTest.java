@@ -36,13 +36,13 @@ class SmallFilesTest {
             byte[] newline = content.clone();
             newline[at] ^= (byte) (newline[at] == '\n' ? 1 : newline[at] ^ '\n');
             for (byte[] damaged : new byte[][] {flipped, newline, Arrays.copyOf(content, at)}) {
-                StorageException refusal = rig.restartWith(files, name, damaged).refused();
+                StorageException refusal = rig.restartWith(files, name, damaged).assertOpenRefused();
                 assertThat(refusal.kind()).isEqualTo(Kind.CORRUPT);
                 assertThat(refusal).hasMessageContaining(name).hasMessageContaining("--salvage");
             }
         }
         StorageException longer = rig.restartWith(files, name, Arrays.copyOf(content, content.length + 1))
-                .refused();
+                .assertOpenRefused();
         assertThat(longer.kind()).isEqualTo(Kind.CORRUPT);
     }
 
@@ -65,7 +65,7 @@ class SmallFilesTest {
             flipped[at] ^= 1;
             for (byte[] damaged : new byte[][] {flipped, Arrays.copyOf(content, at)}) {
                 StorageRig next =
-                        rig.restartWith(files, CleanMarker.FILE, damaged).opened();
+                        rig.restartWith(files, CleanMarker.FILE, damaged).assertOpened();
                 assertThat(next.engine.actor()).isNotEqualTo(rig.engine.actor());
                 assertThat(next.notices).hasSize(1);
                 next.journal.checkAgainst(next.engine);
@@ -82,7 +82,7 @@ class SmallFilesTest {
         } catch (IOException e) {
             throw new AssertionError(e);
         }
-        return StorageRig.withoutSpace(disk);
+        return StorageRig.withoutPreallocation(disk);
     }
 
     @Test
@@ -91,17 +91,20 @@ class SmallFilesTest {
         byte[] wal = files.get("wal-1.ndjson");
         for (int cut = 0; cut < wal.length; cut++) {
             StorageException refusal = rig.restartWith(files, "wal-1.ndjson", Arrays.copyOf(wal, cut))
-                    .refused();
+                    .assertOpenRefused();
             assertThat(refusal.kind()).isEqualTo(Kind.CORRUPT);
             assertThat(refusal)
                     .hasMessageContaining("wal-1.ndjson")
                     .hasMessageContaining(CleanMarker.FILE + " says that commit 2 was on disk");
         }
-        assertThat(rig.restartWith(files, "wal-1.ndjson", wal).opened().engine.actor())
+        assertThat(rig.restartWith(files, "wal-1.ndjson", wal)
+                        .assertOpened()
+                        .engine
+                        .actor())
                 .as("the sound log")
                 .isEqualTo(rig.engine.actor());
         files.remove("wal-1.ndjson");
-        assertThat(rig.restart(FaultyDisk.holding(files)).refused())
+        assertThat(rig.restart(FaultyDisk.withFiles(files)).assertOpenRefused())
                 .hasMessageContaining("wal-1.ndjson does not exist, so commits 1 to 2 are missing");
     }
 
@@ -110,7 +113,10 @@ class SmallFilesTest {
         Map<String, byte[]> files = closedWithoutSnapshot();
         byte[] wal = files.get("wal-1.ndjson");
         wal[wal.length - 50] ^= 1;
-        assertThat(rig.restartWith(files, "wal-1.ndjson", wal).refused().kind()).isEqualTo(Kind.CORRUPT);
+        assertThat(rig.restartWith(files, "wal-1.ndjson", wal)
+                        .assertOpenRefused()
+                        .kind())
+                .isEqualTo(Kind.CORRUPT);
     }
 
     @Test
@@ -119,8 +125,8 @@ class SmallFilesTest {
         byte[] wal = files.get("wal-1.ndjson");
         String log = new String(wal, UTF_8);
         files.put("wal-1.ndjson", Arrays.copyOf(wal, log.indexOf('\n', log.indexOf("{\"commit\":1,")) + 1));
-        StorageRig salvaged = StorageRig.start(FaultyDisk.holding(files), StorageRig.salvaging(), rig.journal)
-                .opened();
+        StorageRig salvaged = StorageRig.start(FaultyDisk.withFiles(files), StorageRig.salvaging(), rig.journal)
+                .assertOpened();
         assertThat(salvaged.value("a")).isEqualTo("1");
         assertThat(salvaged.engine.lastCommit()).isEqualTo(2);
         assertThat(salvaged.notices)
@@ -133,20 +139,24 @@ class SmallFilesTest {
     void a_snapshot_without_the_segment_after_it_is_refused() {
         Map<String, byte[]> files = closed();
         files.remove("wal-2.ndjson");
-        assertThat(rig.restart(FaultyDisk.holding(files)).refused()).hasMessageContaining("wal-2.ndjson is missing");
+        assertThat(rig.restart(FaultyDisk.withFiles(files)).assertOpenRefused())
+                .hasMessageContaining("wal-2.ndjson is missing");
     }
 
     @Test
     void a_lost_snapshot_is_refused() {
         Map<String, byte[]> files = closed();
         files.remove(SnapshotWriter.FILE);
-        assertThat(rig.restart(FaultyDisk.holding(files)).refused()).hasMessageContaining("wal-1.ndjson is missing");
+        assertThat(rig.restart(FaultyDisk.withFiles(files)).assertOpenRefused())
+                .hasMessageContaining("wal-1.ndjson is missing");
     }
 
     @Test
     void the_emptied_segment_after_a_snapshot_is_refused() {
         Map<String, byte[]> files = closed();
-        assertThat(rig.restartWith(files, "wal-2.ndjson", new byte[0]).refused().kind())
+        assertThat(rig.restartWith(files, "wal-2.ndjson", new byte[0])
+                        .assertOpenRefused()
+                        .kind())
                 .isEqualTo(Kind.CORRUPT);
     }
 }

@@ -42,7 +42,7 @@ class QuotaCountersTest {
 
     private StorageRig start(FaultyDisk disk, EngineType engine) {
         return StorageRig.start(disk, StorageRig.settings().with(engine), journal)
-                .opened();
+                .assertOpened();
     }
 
     private void setQuotas(List<String> prefixes) {
@@ -67,7 +67,7 @@ class QuotaCountersTest {
     }
 
     private void assertCounted() {
-        rig.settle();
+        rig.runUntilIdle();
         Map<String, Long> sizes = new HashMap<>();
         Walk walk = rig.engine.store().walk(Selection.ALL);
         boolean hasMore = true;
@@ -92,7 +92,9 @@ class QuotaCountersTest {
         switch (random.nextInt(6)) {
             case 0 -> rig.write(key, null, null);
             case 1 ->
-                rig.engine.appender().receive(Versions.ending(key, "peer", rig.clock.wallMillis() + ++millis, text, 1));
+                rig.engine
+                        .appender()
+                        .receive(Versions.expiring(key, "peer", rig.clock.wallMillis() + ++millis, text, 1));
             case 2 -> {
                 if (held != null) {
                     rig.engine.remove(key, held.digest());
@@ -117,7 +119,7 @@ class QuotaCountersTest {
             rig = start(new FaultyDisk(), engine);
             while (rig.engine.metadata().level()
                     < rig.settings.build().highest().number()) {
-                assertSucceeded(rig.raise());
+                assertSucceeded(rig.raiseLevel());
             }
             List<String> prefixes = List.of();
             for (int round = 0; round < 25; round++) {
@@ -159,7 +161,7 @@ class QuotaCountersTest {
         for (int i = 0; i < SEVERAL_SLICES; i++) {
             rig.write("a/" + i, Value.text("v"), null);
         }
-        rig.settle();
+        rig.runUntilIdle();
     }
 
     @ParameterizedTest
@@ -222,7 +224,7 @@ class QuotaCountersTest {
     void a_share_of_memory_leaves_out_what_large_records_cannot_use() {
         MemorySettings memory = new MemorySettings(1_000_000, 0, 0, 500_000);
         rig = StorageRig.start(new FaultyDisk(), StorageRig.with(memory), journal)
-                .opened();
+                .assertOpened();
         rig.engine.quotas().set(List.of(new Quota("small", 40, true), new Quota("large", 40, true)));
         rig.put("small", "v");
         rig.put("large", "v".repeat(40_000));
@@ -233,13 +235,13 @@ class QuotaCountersTest {
     @Test
     void a_share_of_a_disk_is_one_of_the_table_and_the_free_space() {
         FaultyDisk disk = new FaultyDisk();
-        disk.limitTo(1_000_000);
+        disk.setCapacity(1_000_000);
         rig = start(disk, EngineType.DISK);
         rig.tables.setUsage(new TableUsage(300_000, 100_000, 0, 0, 0));
         rig.engine.quotas().set(List.of(new Quota("a", 50, true)));
-        rig.settle();
+        rig.runUntilIdle();
         rig.clock.advanceMillis(TableGuard.RETRY_MILLIS);
-        rig.settle();
+        rig.runUntilIdle();
 
         assertThat(usage().get(0).limitBytes()).isCloseTo((disk.usableBytes() + 200_000) / 2, within(1L));
     }

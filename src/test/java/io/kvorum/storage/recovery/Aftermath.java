@@ -57,17 +57,17 @@ final class Aftermath {
     /** A peer had got the record before the crash, and brings it back. */
     private static void takeBack(StorageRig rig, Record record) {
         rig.merge(record);
-        rig.settle();
+        rig.runUntilIdle();
     }
 
     /** Writes, closes, and starts again; what was promised on the way must be there each time. */
     void goOn(StorageRig rig) {
         put(rig, "k2", null);
-        rig.appendSeen("warm", "up");
-        rig.appendSeen("k0", "together");
-        rig.appendSeen("k1", "together");
+        rig.appendWithCurrentContext("warm", "up");
+        rig.appendWithCurrentContext("k0", "together");
+        rig.appendWithCurrentContext("k1", "together");
         journal.lists().writeNext(rig);
-        rig.settle();
+        rig.runUntilIdle();
         assertSucceeded(rig.snapshot());
         journal.allDurable();
         StorageRig next = startAfterPowerLoss(rig);
@@ -80,15 +80,15 @@ final class Aftermath {
     }
 
     private static void put(StorageRig rig, String key, String valueOrNull) {
-        rig.appendSeen(key, valueOrNull);
-        rig.settle();
+        rig.appendWithCurrentContext(key, valueOrNull);
+        rig.runUntilIdle();
         assertThat(rig.journal.waiting()).as("writes without an answer").isEmpty();
         rig.assertNoFatalError();
     }
 
     private StorageRig start(FaultyDisk disk) {
         boolean closed = disk.files().containsKey(CleanMarker.FILE);
-        StorageRig rig = StorageRig.start(disk, settings, journal).opened();
+        StorageRig rig = StorageRig.start(disk, settings, journal).assertOpened();
         assertThat(closed || !journal.knowsActor(rig.engine.actor()))
                 .as("an actor is kept only after a clean shutdown")
                 .isTrue();

@@ -86,7 +86,7 @@ final class CrashMatrix {
             for (FaultyDisk left : afterPowerLoss(life.disk(), life)) {
                 life.check(
                         "The power lost twice, " + left.files().keySet() + " left",
-                        () -> atEveryOperationOfRecovery(() -> FaultyDisk.holding(left.files()), life, false));
+                        () -> atEveryOperationOfRecovery(() -> FaultyDisk.withFiles(left.files()), life, false));
             }
         });
         atEveryOperation(
@@ -122,9 +122,9 @@ final class CrashMatrix {
 
     /** Once more, somewhere in the next recovery, and any part of the unsynced survives. */
     private void losePowerAgain(FaultyDisk left, Journal before) {
-        FaultyDisk disk = FaultyDisk.holding(left.files());
+        FaultyDisk disk = FaultyDisk.withFiles(left.files());
         Journal journal = before.copy();
-        Random random = new Random(seed + left.used());
+        Random random = new Random(seed + left.usedBytes());
         disk.losePowerAt(random.nextInt(12));
         if (!StorageRig.start(disk, settings, journal).isOpened()) {
             coverage.count("crash points in a recovery after a crash in a recovery");

@@ -67,7 +67,7 @@ class CrashMatrixTest {
     }
 
     private CrashMatrix matrixOnLoop() {
-        return new CrashMatrix(FaultyDisk::overwritable, StorageRig.roomy(), seed, coverage);
+        return new CrashMatrix(FaultyDisk::overwritable, StorageRig.withLargePreallocation(), seed, coverage);
     }
 
     @AfterEach

@@ -107,7 +107,7 @@ class DamageMatrixTest {
 
     private void assertRefused(Damaged damaged) {
         FaultyDisk disk = damaged.disk();
-        StorageException refusal = start(damaged, disk, false).refused();
+        StorageException refusal = start(damaged, disk, false).assertOpenRefused();
         assertThat(refusal.kind()).isEqualTo(Kind.CORRUPT);
         assertThat(refusal.getMessage())
                 .startsWith(damaged.file() + " is corrupt at byte ")
@@ -120,11 +120,11 @@ class DamageMatrixTest {
 
     /** It starts with these lines of the log and the snapshot, and once started has nothing more to repair. */
     private StorageRig assertStarts(Damaged damaged, Predicate<Line> held, boolean told) {
-        StorageRig rig = start(damaged, damaged.disk(), false).opened();
+        StorageRig rig = start(damaged, damaged.disk(), false).assertOpened();
         assertHolds(rig, damaged.directory().state(held));
         assertThat(rig.notices).hasSize(told ? 1 : 0);
         StorageRig again =
-                start(damaged, rig.disk.afterPowerLoss(() -> false), false).opened();
+                start(damaged, rig.disk.afterPowerLoss(() -> false), false).assertOpened();
         assertHolds(again, Journal.held(rig.engine));
         assertThat(again.notices).isEmpty();
         return rig;
@@ -214,7 +214,7 @@ class DamageMatrixTest {
     @Test
     void salvage_keeps_every_record_that_was_not_hit_and_names_the_rest() {
         eachOf(DamageMatrixTest::isSalvaged, damaged -> {
-            StorageRig rig = start(damaged, damaged.disk(), true).opened();
+            StorageRig rig = start(damaged, damaged.disk(), true).assertOpened();
             assertHolds(rig, damaged.directory().state(damaged::spares));
             assertThat(rig.engine.actor()).isNotEqualTo(damaged.directory().actor());
             boolean inStore = damaged.directory().isLog(damaged.file()) || isProven(damaged);
@@ -225,7 +225,7 @@ class DamageMatrixTest {
                 coverage.count("came to: damage that salvage names");
             }
             StorageRig plain =
-                    start(damaged, rig.disk.afterPowerLoss(() -> false), false).opened();
+                    start(damaged, rig.disk.afterPowerLoss(() -> false), false).assertOpened();
             assertHolds(plain, Journal.held(rig.engine));
             assertThat(plain.notices).isEmpty();
             assertSucceeded(plain.put("after", "salvage"));
@@ -275,14 +275,14 @@ class DamageMatrixTest {
     }
 
     private void assertSalvagedAgain(Damaged damaged, FaultyDisk left, SortedMap<String, Record> expected) {
-        StorageRig plain = start(damaged, FaultyDisk.holding(left.files()), false);
+        StorageRig plain = start(damaged, FaultyDisk.withFiles(left.files()), false);
         if (!plain.isOpened()) {
-            assertThat(plain.refused().kind()).isEqualTo(Kind.CORRUPT);
+            assertThat(plain.assertOpenRefused().kind()).isEqualTo(Kind.CORRUPT);
             coverage.count("came to: it has to be salvaged again");
         } else {
             coverage.count("came to: it was salvaged");
         }
-        StorageRig rig = start(damaged, left, true).opened();
+        StorageRig rig = start(damaged, left, true).assertOpened();
         assertHolds(rig, expected);
         assertThat(rig.engine.actor()).isNotEqualTo(damaged.directory().actor());
         if (isProven(damaged)) {

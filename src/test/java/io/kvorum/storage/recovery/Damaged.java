@@ -22,7 +22,7 @@ record Damaged(Directory directory, String file, int at, int mask) {
         List<Damaged> all = new ArrayList<>();
         for (int at = 0; at < directory.files().get(file).length; at++) {
             all.add(new Damaged(directory, file, at, 0));
-            for (int flip = 0; flip < Coverage.deeper(1, FLIPS); flip++) {
+            for (int flip = 0; flip < Coverage.byDepth(1, FLIPS); flip++) {
                 int bit = (at + flip) % FLIPS;
                 all.add(new Damaged(directory, file, at, bit < Byte.SIZE ? 1 << bit : 0xff));
             }

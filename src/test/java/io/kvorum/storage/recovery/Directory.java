@@ -78,11 +78,11 @@ record Directory(String name, SortedMap<String, byte[]> files, Journal journal, 
 
     private static StorageRig life() {
         StorageRig rig = StorageRig.start(new FaultyDisk(), SMALL_SEGMENTS, new Journal())
-                .opened();
+                .assertOpened();
         rig.put("a", "1");
         rig.put("gone", "2");
         rig.merge(Versions.first("peer", "peer@1", rig.clock.wallMillis(), "3"));
-        rig.settle();
+        rig.runUntilIdle();
         rig.put("gone", null);
         rig.journal.lists().writeNext(rig);
         rig.snapshot();
@@ -92,7 +92,7 @@ record Directory(String name, SortedMap<String, byte[]> files, Journal journal, 
         rig.append("c", "7");
         rig.append("d", "8");
         rig.append("c", "9");
-        rig.settle();
+        rig.runUntilIdle();
         return rig;
     }
 
@@ -169,6 +169,6 @@ record Directory(String name, SortedMap<String, byte[]> files, Journal journal, 
     FaultyDisk with(String file, byte[] content) {
         SortedMap<String, byte[]> changed = new TreeMap<>(files);
         changed.put(file, content);
-        return FaultyDisk.holding(changed);
+        return FaultyDisk.withFiles(changed);
     }
 }

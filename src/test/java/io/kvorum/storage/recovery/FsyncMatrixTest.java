@@ -38,7 +38,7 @@ class FsyncMatrixTest {
     }
 
     private TroubleMatrix matrixOnLoop() {
-        return new TroubleMatrix(FaultyDisk::overwritable, StorageRig.roomy(), seed, coverage);
+        return new TroubleMatrix(FaultyDisk::overwritable, StorageRig.withLargePreallocation(), seed, coverage);
     }
 
     @AfterEach

@@ -36,7 +36,7 @@ class FullDiskMatrixTest {
     }
 
     private TroubleMatrix matrixOnLoop() {
-        return new TroubleMatrix(FaultyDisk::overwritable, StorageRig.roomy(), seed, coverage);
+        return new TroubleMatrix(FaultyDisk::overwritable, StorageRig.withLargePreallocation(), seed, coverage);
     }
 
     @AfterEach

@@ -73,7 +73,7 @@ final class Life {
                 if (!crashed() && !refused) {
                     throw new AssertionError(next + " failed: " + e, e);
                 }
-                rig.settle();
+                rig.runUntilIdle();
             }
             stopped |= rig.hasFatalError();
         }
@@ -84,7 +84,7 @@ final class Life {
     }
 
     boolean crashed() {
-        return disk.isOff();
+        return disk.isPoweredOff();
     }
 
     /** Whether the store gave up. */
@@ -130,11 +130,11 @@ final class Life {
             return;
         }
         if (diskHasTrouble && !rig.isOpened()) {
-            assertThat(rig.refused().kind()).isEqualTo(StorageException.Kind.IO);
+            assertThat(rig.assertOpenRefused().kind()).isEqualTo(StorageException.Kind.IO);
             stopped = true;
             return;
         }
-        rig.opened();
+        rig.assertOpened();
         if (afterPowerLoss) {
             journal.recoveredAfterPowerLoss(rig.engine);
         } else {
@@ -196,28 +196,28 @@ final class Life {
     }
 
     void put(String valueOrNull) {
-        rig.appendSeen(key(), valueOrNull);
-        rig.settle();
+        rig.appendWithCurrentContext(key(), valueOrNull);
+        rig.runUntilIdle();
     }
 
     void merge() {
         String peer = "peer@" + step;
         long millis = rig.clock.wallMillis() + step;
-        Record held = rig.held(key());
+        Record held = rig.storedRecord(key());
         rig.merge(
                 held == null || step % 2 == 0
                         ? Versions.first(key(), peer, millis, "p" + step)
                         : Versions.after(held, peer, millis, "p" + step));
-        rig.settle();
+        rig.runUntilIdle();
     }
 
     void group() {
-        rig.appendSeen("warm", "up" + step);
-        rig.appendSeen(key(), "g".repeat(300) + step);
+        rig.appendWithCurrentContext("warm", "up" + step);
+        rig.appendWithCurrentContext(key(), "g".repeat(300) + step);
         // A whole block and more, so that what follows it may survive without it.
-        rig.appendSeen("group", "h".repeat(1100) + step);
-        rig.appendSeen(key(), "i" + step);
-        rig.settle();
+        rig.appendWithCurrentContext("group", "h".repeat(1100) + step);
+        rig.appendWithCurrentContext(key(), "i" + step);
+        rig.runUntilIdle();
     }
 
     void snapshot() {
@@ -227,17 +227,17 @@ final class Life {
     }
 
     void busySnapshot() {
-        rig.appendSeen("before", "s" + step);
+        rig.appendWithCurrentContext("before", "s" + step);
         rig.engine.snapshots().take(done -> {}, failure -> {});
-        rig.appendSeen("during", "s" + step);
+        rig.appendWithCurrentContext("during", "s" + step);
         rig.background.runOne();
-        rig.appendSeen("before", "t" + step);
-        rig.settle();
+        rig.appendWithCurrentContext("before", "t" + step);
+        rig.runUntilIdle();
     }
 
     void waitForFsync() {
         rig.clock.advanceMillis(settings.fsyncIntervalMillis());
-        rig.settle();
+        rig.runUntilIdle();
         if (settings.fsync() == FsyncPolicy.INTERVAL && !crashed() && !rig.hasFatalError()) {
             journal.allDurable();
         }
@@ -251,7 +251,7 @@ final class Life {
     }
 
     void raise() {
-        rig.raise();
+        rig.raiseLevel();
     }
 
     void replaceMembers() {

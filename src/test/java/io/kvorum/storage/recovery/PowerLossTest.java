@@ -30,10 +30,10 @@ class PowerLossTest {
         rig.append("a", "together 1");
         rig.append("b", "together 2");
         rig.append("a", "together 3");
-        rig.settle();
+        rig.runUntilIdle();
         rig.engine.snapshots().take(done -> {}, failure -> {});
         rig.append("a", "during the snapshot");
-        rig.settle();
+        rig.runUntilIdle();
         rig.put("k1", null);
         rig.put("k2", "x".repeat(1500));
         rig.close();
@@ -52,7 +52,7 @@ class PowerLossTest {
             day.accept(rig);
         } catch (RuntimeException e) {
             // The power went, and the store refuses what comes after.
-            assertThat(rig.disk.isOff())
+            assertThat(rig.disk.isPoweredOff())
                     .as("a failure without a power loss: %s", e)
                     .isTrue();
         }
@@ -67,21 +67,21 @@ class PowerLossTest {
             if (rig.isOpened()) {
                 live(rig, day);
             }
-            if (disk.isOff()) {
+            if (disk.isPoweredOff()) {
                 return disk;
             }
-            rig.opened();
+            rig.assertOpened();
         }
         return null;
     }
 
     private static void assertNothingLost(FaultyDisk crashed, Journal journal) {
-        StorageRig next = StorageRig.start(crashed, SMALL_SEGMENTS, journal).opened();
+        StorageRig next = StorageRig.start(crashed, SMALL_SEGMENTS, journal).assertOpened();
         journal.checkAgainst(next.engine);
         assertSucceeded(next.put("after", "the crash"));
         live(next, LIFE.get(1));
         StorageRig last = StorageRig.start(crashed.afterPowerLoss(() -> false), SMALL_SEGMENTS, journal)
-                .opened();
+                .assertOpened();
         journal.checkAgainst(last.engine);
         assertThat(last.notices).isEmpty();
         assertThat(last.engine.actor()).isEqualTo(next.engine.actor());
@@ -147,12 +147,12 @@ class PowerLossTest {
             }
             FaultyDisk crashed = disk.afterPowerLoss(random);
             for (int operation = 0; ; operation++) {
-                FaultyDisk copy = FaultyDisk.holding(crashed.files());
+                FaultyDisk copy = FaultyDisk.withFiles(crashed.files());
                 copy.losePowerAt(operation);
                 StorageRig rig = StorageRig.start(copy, SMALL_SEGMENTS, journal);
                 boolean wholeRecovery = rig.isOpened();
                 StorageRig next = StorageRig.start(copy.afterPowerLoss(random), SMALL_SEGMENTS, journal)
-                        .opened();
+                        .assertOpened();
                 journal.checkAgainst(next.engine);
                 if (wholeRecovery) {
                     break;

@@ -49,7 +49,7 @@ class RaisedDirectoryTest {
             EngineType.MEMORY);
 
     private static String content(StorageRig rig, String file) {
-        return new String(StorageRig.withoutSpace(rig.disk).get(file), UTF_8);
+        return new String(StorageRig.withoutPreallocation(rig.disk).get(file), UTF_8);
     }
 
     @Test
@@ -58,7 +58,7 @@ class RaisedDirectoryTest {
         rig.put("a", "1");
         assertThat(content(rig, "identity.json")).contains("\"format\":1,\"checksum\"");
 
-        assertSucceeded(rig.raise());
+        assertSucceeded(rig.raiseLevel());
         rig.put("b", "2");
 
         assertThat(content(rig, "identity.json")).contains("\"format\":2,\"raisedBy\":\"0.1.0\",\"checksum\"");
@@ -73,12 +73,12 @@ class RaisedDirectoryTest {
     @Test
     void the_level_stays_over_restarts_and_what_follows_a_crash() {
         StorageRig rig = StorageRig.start(new FaultyDisk());
-        rig.raise();
+        rig.raiseLevel();
         rig.close();
-        StorageRig closed = rig.restart(rig.disk.afterKill()).opened();
+        StorageRig closed = rig.restart(rig.disk.afterKill()).assertOpened();
         assertThat(closed.engine.metadata().level()).isEqualTo(2);
 
-        StorageRig killed = closed.restart(closed.disk.afterKill()).opened();
+        StorageRig killed = closed.restart(closed.disk.afterKill()).assertOpened();
         assertThat(killed.engine.metadata().level()).isEqualTo(2);
         assertThat(content(killed, "identity.json")).contains("\"raisedBy\":\"0.1.0\"");
     }
@@ -86,13 +86,13 @@ class RaisedDirectoryTest {
     @Test
     void a_salvage_without_an_identity_goes_by_the_level_of_the_other_files() {
         StorageRig rig = StorageRig.start(new FaultyDisk());
-        rig.raise();
+        rig.raiseLevel();
         rig.put("a", "1");
         Map<String, byte[]> files = new TreeMap<>(rig.disk.files());
         files.remove(Identity.FILE);
 
-        StorageRig salvaged = StorageRig.start(FaultyDisk.holding(files), StorageRig.salvaging(), new Journal())
-                .opened();
+        StorageRig salvaged = StorageRig.start(FaultyDisk.withFiles(files), StorageRig.salvaging(), new Journal())
+                .assertOpened();
 
         assertThat(salvaged.engine.metadata().level()).isEqualTo(2);
         assertThat(salvaged.value("a")).isEqualTo("1");
@@ -103,14 +103,15 @@ class RaisedDirectoryTest {
     void a_full_disk_leaves_the_directory_at_its_level() {
         StorageRig rig = StorageRig.start(new FaultyDisk());
         rig.put("a", "1");
-        rig.disk.limitTo(1);
+        rig.disk.setCapacity(1);
 
-        assertThat(assertFailed(rig.raise())).isInstanceOfSatisfying(KvorumException.class, refused -> assertThat(refused.code())
-                .isEqualTo(FailureCode.DISK_FULL));
+        assertThat(assertFailed(rig.raiseLevel()))
+                .isInstanceOfSatisfying(KvorumException.class, refused -> assertThat(refused.code())
+                        .isEqualTo(FailureCode.DISK_FULL));
         assertThat(rig.engine.metadata().level()).isEqualTo(1);
 
-        rig.disk.limitTo(Long.MAX_VALUE);
-        assertSucceeded(rig.raise());
+        rig.disk.setCapacity(Long.MAX_VALUE);
+        assertSucceeded(rig.raiseLevel());
         assertThat(rig.engine.metadata().level()).isEqualTo(2);
     }
 
@@ -126,13 +127,15 @@ class RaisedDirectoryTest {
             }
             for (FaultyDisk left : PowerLosses.of(life.disk(), new Random(seed), coverage)) {
                 StorageRig older = StorageRig.start(
-                        FaultyDisk.holding(left.files()), BEFORE, life.journal().copy());
+                        FaultyDisk.withFiles(left.files()),
+                        BEFORE,
+                        life.journal().copy());
                 if (older.isOpened()) {
                     life.journal().copy().recoveredAfterPowerLoss(older.engine);
                     coverage.count("opened");
                 } else {
-                    assertThat(older.refused().kind()).isEqualTo(Kind.UNKNOWN_FORMAT);
-                    assertThat(older.refused())
+                    assertThat(older.assertOpenRefused().kind()).isEqualTo(Kind.UNKNOWN_FORMAT);
+                    assertThat(older.assertOpenRefused())
                             .hasMessageContaining("has format 2, but this version reads format 1. Run");
                     coverage.count("refused");
                 }

@@ -66,11 +66,11 @@ class RestartTest {
         StorageRig first = StorageRig.start(disk);
         first.put("k", "1");
         first.put("k", "2");
-        Dot last = first.held("k").versioned().siblings().get(0).dot();
+        Dot last = first.storedRecord("k").versioned().siblings().get(0).dot();
         assertSucceeded(first.close());
         assertThat(disk.files()).containsKey(CleanMarker.FILE);
 
-        StorageRig second = first.restart(disk.afterKill()).opened();
+        StorageRig second = first.restart(disk.afterKill()).assertOpened();
         assertThat(disk.files()).doesNotContainKey(CleanMarker.FILE);
         assertThat(second.notices).isEmpty();
         assertThat(second.engine.actor()).isEqualTo(first.engine.actor());
@@ -89,8 +89,8 @@ class RestartTest {
         StorageRig first = StorageRig.start(disk);
         first.put("k", "1");
         first.close();
-        StorageRig second = first.restart(disk.afterKill()).opened();
-        StorageRig third = second.restart(disk.afterKill()).opened();
+        StorageRig second = first.restart(disk.afterKill()).assertOpened();
+        StorageRig third = second.restart(disk.afterKill()).assertOpened();
         assertThat(third.engine.actor()).isNotEqualTo(second.engine.actor()).matches("node1@[0-9a-f]{16}");
         third.journal.checkAgainst(third.engine);
     }
@@ -101,10 +101,10 @@ class RestartTest {
         StorageRig first = StorageRig.start(disk);
         first.put("k", "1");
         first.close();
-        StorageRig second = first.restart(disk).opened();
+        StorageRig second = first.restart(disk).assertOpened();
         FaultyDisk crashed = disk.afterPowerLoss(() -> false);
         assertThat(crashed.files()).doesNotContainKey(CleanMarker.FILE);
-        assertThat(first.restart(crashed).opened().engine.actor()).isNotEqualTo(second.engine.actor());
+        assertThat(first.restart(crashed).assertOpened().engine.actor()).isNotEqualTo(second.engine.actor());
     }
 
     @Test
@@ -114,14 +114,14 @@ class RestartTest {
         first.put("k", "1");
         first.close();
         byte[] oldMarker = disk.files().get(CleanMarker.FILE);
-        StorageRig second = first.restart(disk.afterKill()).opened();
+        StorageRig second = first.restart(disk.afterKill()).assertOpened();
         VectorClock foreign = VectorClock.of(new Dot("node2@00", 1));
         second.engine.appender().merge(Record.of("other", Versioned.of(foreign, List.of())));
-        second.settle();
+        second.runUntilIdle();
         for (int later = 0; later < 2; later++) {
             Map<String, byte[]> files = files(disk);
             files.put(CleanMarker.FILE, oldMarker);
-            StorageRig third = second.restart(FaultyDisk.holding(files)).opened();
+            StorageRig third = second.restart(FaultyDisk.withFiles(files)).assertOpened();
             assertThat(third.engine.actor()).isNotEqualTo(first.engine.actor());
             second.put("k", "2");
         }
@@ -133,9 +133,9 @@ class RestartTest {
         StorageRig first = StorageRig.start(disk);
         first.clock.advanceMillis(9_000);
         first.put("a", "1");
-        StorageRig second = first.restart(disk.afterKill()).opened();
+        StorageRig second = first.restart(disk.afterKill()).assertOpened();
         assertThat(second.append("b", "2").record().versioned().maxTimestamp())
-                .isGreaterThan(first.held("a").versioned().maxTimestamp());
+                .isGreaterThan(first.storedRecord("a").versioned().maxTimestamp());
     }
 
     @Test
@@ -147,9 +147,9 @@ class RestartTest {
         }
         first.snapshot();
         first.put("k1", "later");
-        StorageRig second = first.restart(disk.afterKill()).opened();
+        StorageRig second = first.restart(disk.afterKill()).assertOpened();
         Map<String, byte[]> once = files(disk);
-        StorageRig third = second.restart(disk.afterKill()).opened();
+        StorageRig third = second.restart(disk.afterKill()).assertOpened();
         Map<String, byte[]> twice = files(disk);
         once.remove(Identity.FILE);
         twice.remove(Identity.FILE);
@@ -161,7 +161,7 @@ class RestartTest {
     void a_new_directory_survives_a_kill_before_its_first_write() {
         FaultyDisk disk = new FaultyDisk();
         StorageRig first = StorageRig.start(disk);
-        StorageRig second = first.restart(disk.afterKill()).opened();
+        StorageRig second = first.restart(disk.afterKill()).assertOpened();
         assertSucceeded(second.put("k", "1"));
     }
 
@@ -170,7 +170,7 @@ class RestartTest {
         FaultyDisk disk = new FaultyDisk();
         StorageRig.start(disk).close();
         StorageException refusal = StorageRig.start(disk.afterKill(), owner("node2", "kvorum"), new Journal())
-                .refused();
+                .assertOpenRefused();
         assertThat(refusal.kind()).isEqualTo(Kind.WRONG_NODE);
         assertThat(refusal).hasMessageContaining("node1").hasMessageContaining("node2");
     }
@@ -180,7 +180,7 @@ class RestartTest {
         FaultyDisk disk = new FaultyDisk();
         StorageRig.start(disk).close();
         StorageException refusal = StorageRig.start(disk.afterKill(), owner("node1", "other"), new Journal())
-                .refused();
+                .assertOpenRefused();
         assertThat(refusal.kind()).isEqualTo(Kind.WRONG_CLUSTER);
         assertThat(refusal).hasMessageContaining("kvorum").hasMessageContaining("other");
         assertThat(refusal).hasMessageContainingAll("Never start a cloned disk", "kvorum restore");
@@ -190,15 +190,15 @@ class RestartTest {
     void files_of_another_node_in_the_directory_are_refused_even_for_salvage() {
         FaultyDisk other = new FaultyDisk();
         StorageRig rig =
-                StorageRig.start(other, owner("node2", "kvorum"), new Journal()).opened();
+                StorageRig.start(other, owner("node2", "kvorum"), new Journal()).assertOpened();
         rig.put("k", "1");
         FaultyDisk disk = new FaultyDisk();
         StorageRig.start(disk);
         Map<String, byte[]> files = files(disk);
         files.put("wal-1.ndjson", other.files().get("wal-1.ndjson"));
         for (StorageSettings settings : List.of(StorageRig.settings(), StorageRig.salvaging())) {
-            StorageException refusal = StorageRig.start(FaultyDisk.holding(files), settings, new Journal())
-                    .refused();
+            StorageException refusal = StorageRig.start(FaultyDisk.withFiles(files), settings, new Journal())
+                    .assertOpenRefused();
             assertThat(refusal.kind()).isEqualTo(Kind.WRONG_NODE);
         }
     }
@@ -209,9 +209,9 @@ class RestartTest {
         byte[] open = ("{\"node\":\"node1\",\"cluster\":\"kvorum\",\"actor\":\"node1@0\",\"format\":" + (highest + 1)
                         + ",\"raisedBy\":\"9.0.0\"")
                 .getBytes(UTF_8);
-        FaultyDisk disk = FaultyDisk.holding(Map.of(Identity.FILE, Checksum.seal(open, open.length)));
+        FaultyDisk disk = FaultyDisk.withFiles(Map.of(Identity.FILE, Checksum.seal(open, open.length)));
         StorageException refusal =
-                StorageRig.start(disk, StorageRig.settings(), new Journal()).refused();
+                StorageRig.start(disk, StorageRig.settings(), new Journal()).assertOpenRefused();
         assertThat(refusal.kind()).isEqualTo(Kind.UNKNOWN_FORMAT);
         assertThat(refusal)
                 .hasMessage("identity.json has format " + (highest + 1) + ", but this version reads formats 1 to "
@@ -224,15 +224,15 @@ class RestartTest {
         StorageRig.start(disk).put("k", "1");
         Map<String, byte[]> files = files(disk);
         files.remove(Identity.FILE);
-        StorageException refusal = StorageRig.start(FaultyDisk.holding(files), StorageRig.settings(), new Journal())
-                .refused();
+        StorageException refusal = StorageRig.start(FaultyDisk.withFiles(files), StorageRig.settings(), new Journal())
+                .assertOpenRefused();
         assertThat(refusal.kind()).isEqualTo(Kind.CORRUPT);
         assertThat(refusal).hasMessageContaining(Identity.FILE).hasMessageContaining("--salvage");
     }
 
     @Test
     void half_written_files_are_removed_and_foreign_ones_left_alone() {
-        FaultyDisk disk = FaultyDisk.holding(Map.of(
+        FaultyDisk disk = FaultyDisk.withFiles(Map.of(
                 "snapshot.json.tmp", "half".getBytes(UTF_8),
                 "identity.json.tmp", "half".getBytes(UTF_8),
                 "cluster.json", "{}".getBytes(UTF_8),
@@ -253,13 +253,13 @@ class RestartTest {
         assertThatThrownBy(() -> rig.write("c", Value.text("3"), null))
                 .isInstanceOfSatisfying(
                         KvorumException.class, e -> assertThat(e.code()).isEqualTo(FailureCode.NOT_READY));
-        rig.settle();
+        rig.runUntilIdle();
         rig.engine.close(closed::add);
         assertThat(closed).hasSize(3).containsOnlyNulls();
         assertThat(rig.journal.acknowledged()).hasSize(2);
         assertThat(rig.value("a")).isEqualTo("1");
         assertThat(disk.files()).containsOnlyKeys("clean.json", "identity.json", "snapshot.json", "wal-2.ndjson");
-        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
+        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).assertOpened();
         next.journal.checkAgainst(next.engine);
     }
 
@@ -269,7 +269,7 @@ class RestartTest {
         StorageRig rig = StorageRig.start(disk);
         rig.put("a", "1");
         rig.close();
-        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
+        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).assertOpened();
         assertThat(next.engine.actor()).isEqualTo(rig.engine.actor());
         assertThat(next.value("a")).isEqualTo("1");
     }

@@ -20,7 +20,7 @@ class SalvageTest {
     private final FaultyDisk disk = new FaultyDisk();
     private final StorageRig rig = StorageRig.start(
                     disk, StorageRig.with(FsyncPolicy.ALWAYS, 600, 0, false), new Journal())
-            .opened();
+            .assertOpened();
 
     /** A snapshot and at least three segments. */
     private Map<String, byte[]> files() {
@@ -48,7 +48,7 @@ class SalvageTest {
 
     private StorageRig salvage(FaultyDisk damaged) {
         StorageRig next =
-                StorageRig.start(damaged, StorageRig.salvaging(), rig.journal).opened();
+                StorageRig.start(damaged, StorageRig.salvaging(), rig.journal).assertOpened();
         next.journal.checkNothingInvented(next.engine);
         assertThat(next.engine.actor()).isNotEqualTo(rig.engine.actor());
         return next;
@@ -57,10 +57,10 @@ class SalvageTest {
     private void assertSoundWithoutSalvage(StorageRig salvaged) {
         StorageRig again = salvaged.restart(salvaged.disk.afterPowerLoss(() -> false));
         StorageRig plain = StorageRig.start(again.disk.afterKill(), StorageRig.settings(), rig.journal)
-                .opened();
+                .assertOpened();
         assertThat(plain.notices).isEmpty();
         for (String key : rig.journal.keys()) {
-            assertThat(plain.held(key)).isEqualTo(salvaged.held(key));
+            assertThat(plain.storedRecord(key)).isEqualTo(salvaged.storedRecord(key));
         }
     }
 
@@ -76,8 +76,8 @@ class SalvageTest {
         String first = segment(files, 0);
         byte[] damaged = flipAt(files.get(first), "\"v0\"");
         files.put(first, damaged);
-        StorageRig salvaged = salvage(FaultyDisk.holding(files));
-        assertThat(salvaged.held("log0")).isNull();
+        StorageRig salvaged = salvage(FaultyDisk.withFiles(files));
+        assertThat(salvaged.storedRecord("log0")).isNull();
         assertThat(salvaged.engine.store().size()).isEqualTo(13);
         assertThat(salvaged.notices).singleElement().asString().contains("log0").contains(first);
         String aside = first + ".damaged-" + salvaged.clock.wallMillis();
@@ -91,8 +91,8 @@ class SalvageTest {
         Map<String, byte[]> files = files();
         byte[] damaged = flipAt(files.get("snapshot.json"), "\"v2\"");
         files.put("snapshot.json", damaged);
-        StorageRig salvaged = salvage(FaultyDisk.holding(files));
-        assertThat(salvaged.held("snap2")).isNull();
+        StorageRig salvaged = salvage(FaultyDisk.withFiles(files));
+        assertThat(salvaged.storedRecord("snap2")).isNull();
         assertThat(salvaged.engine.store().size()).isEqualTo(13);
         assertThat(salvaged.notices).singleElement().asString().contains("snap2");
         assertThat(salvaged.disk.files().get("snapshot.json.damaged-" + salvaged.clock.wallMillis()))
@@ -104,14 +104,14 @@ class SalvageTest {
     void a_snapshot_that_is_gone_and_a_segment_that_is_gone_are_named() {
         Map<String, byte[]> files = files();
         files.remove("snapshot.json");
-        StorageRig withoutSnapshot = salvage(FaultyDisk.holding(files));
+        StorageRig withoutSnapshot = salvage(FaultyDisk.withFiles(files));
         assertThat(withoutSnapshot.engine.store().size()).isEqualTo(9);
         assertThat(withoutSnapshot.notices).singleElement().asString().contains("missing");
         assertSoundWithoutSalvage(withoutSnapshot);
 
         String second = segment(files, 1);
         files.remove(second);
-        StorageRig withoutSegment = salvage(FaultyDisk.holding(files));
+        StorageRig withoutSegment = salvage(FaultyDisk.withFiles(files));
         assertThat(withoutSegment.engine.store().size()).isLessThan(9);
         assertThat(withoutSegment.notices).singleElement().asString().contains(second);
         assertSoundWithoutSalvage(withoutSegment);
@@ -121,7 +121,7 @@ class SalvageTest {
     void a_damaged_identity_is_replaced() {
         Map<String, byte[]> files = files();
         files.put("identity.json", "{}".getBytes(UTF_8));
-        StorageRig salvaged = salvage(FaultyDisk.holding(files));
+        StorageRig salvaged = salvage(FaultyDisk.withFiles(files));
         salvaged.journal.checkAgainst(salvaged.engine);
         assertThat(salvaged.disk.files()).containsKey("identity.json.damaged-" + salvaged.clock.wallMillis());
         assertSoundWithoutSalvage(salvaged);
@@ -129,7 +129,7 @@ class SalvageTest {
 
     @Test
     void salvage_of_a_sound_directory_changes_nothing_but_the_actor() {
-        FaultyDisk sound = FaultyDisk.holding(files());
+        FaultyDisk sound = FaultyDisk.withFiles(files());
         StorageRig salvaged = salvage(sound);
         salvaged.journal.checkAgainst(salvaged.engine);
         assertThat(salvaged.notices).containsExactly("Salvage found no corruption");
@@ -147,16 +147,16 @@ class SalvageTest {
                 content[random.nextInt(content.length)] ^= (byte) (1 + random.nextInt(255));
                 damaged.put(name, content);
             }
-            StorageRig whole = salvage(FaultyDisk.holding(damaged));
+            StorageRig whole = salvage(FaultyDisk.withFiles(damaged));
             assertSoundWithoutSalvage(whole);
 
-            FaultyDisk crashing = FaultyDisk.holding(damaged);
+            FaultyDisk crashing = FaultyDisk.withFiles(damaged);
             crashing.losePowerAt(random.nextInt(30));
             StorageRig.start(crashing, StorageRig.salvaging(), rig.journal);
             StorageRig second = StorageRig.start(crashing.afterPowerLoss(random), StorageRig.salvaging(), rig.journal)
-                    .opened();
+                    .assertOpened();
             for (String key : rig.journal.keys()) {
-                assertThat(second.held(key)).as(key).isEqualTo(whole.held(key));
+                assertThat(second.storedRecord(key)).as(key).isEqualTo(whole.storedRecord(key));
             }
         });
     }
@@ -171,7 +171,7 @@ class SalvageTest {
                     Map<String, byte[]> damaged = new TreeMap<>(files);
                     damaged.put(name, content.clone());
                     damaged.get(name)[at] ^= 1;
-                    StorageRig salvaged = salvage(FaultyDisk.holding(damaged));
+                    StorageRig salvaged = salvage(FaultyDisk.withFiles(damaged));
                     salvaged.journal.checkAgainst(salvaged.engine);
                     assertThat(salvaged.notices).singleElement().asString().contains(name + " at bytes ");
                 }
@@ -186,7 +186,7 @@ class SalvageTest {
         byte[] content = files.get(first);
         for (int cut = 0; cut < content.length; cut++) {
             files.put(first, Arrays.copyOf(content, cut));
-            StorageRig salvaged = salvage(FaultyDisk.holding(files));
+            StorageRig salvaged = salvage(FaultyDisk.withFiles(files));
             assertThat(salvaged.notices)
                     .singleElement()
                     .asString()
@@ -203,17 +203,17 @@ class SalvageTest {
         Map<String, byte[]> files = files();
         String first = segment(files, 0);
         files.put(first, flipAt(files.get(first), "\"v0\""));
-        StorageRig salvaged = salvage(FaultyDisk.holding(files));
+        StorageRig salvaged = salvage(FaultyDisk.withFiles(files));
         assertThat(salvaged.engine.metadata().lostRecords()).isTrue();
         salvaged.close();
-        StorageRig next = rig.restart(salvaged.disk.afterPowerLoss(() -> false)).opened();
+        StorageRig next = rig.restart(salvaged.disk.afterPowerLoss(() -> false)).assertOpened();
         assertThat(next.engine.metadata().lostRecords()).isTrue();
 
         List<Throwable> outcomes = new ArrayList<>();
         next.engine.metadata().forgetLoss(outcomes::add);
-        next.settle();
+        next.runUntilIdle();
         assertThat(outcomes).containsOnlyNulls().hasSize(1);
-        StorageRig last = rig.restart(next.disk.afterPowerLoss(() -> false)).opened();
+        StorageRig last = rig.restart(next.disk.afterPowerLoss(() -> false)).assertOpened();
         assertThat(last.engine.metadata().lostRecords()).isFalse();
     }
 
@@ -227,9 +227,10 @@ class SalvageTest {
             boolean whole = false;
             for (int operation = 0; !whole; operation++) {
                 for (boolean survives : new boolean[] {false, true}) {
-                    FaultyDisk crashing = FaultyDisk.holding(changed);
+                    FaultyDisk crashing = FaultyDisk.withFiles(changed);
                     crashing.losePowerAt(operation);
-                    whole = StorageRig.start(crashing, StorageRig.salvaging(), rig.journal).isOpened();
+                    whole = StorageRig.start(crashing, StorageRig.salvaging(), rig.journal)
+                            .isOpened();
                     StorageRig plain = rig.restart(crashing.afterPowerLoss(() -> survives));
                     assertThat(!plain.isOpened() || plain.engine.metadata().lostRecords())
                             .as("%s after a crash at operation %d", name, operation)
@@ -250,11 +251,12 @@ class SalvageTest {
             boolean whole = false;
             for (int operation = 0; !whole; operation++) {
                 for (boolean survives : new boolean[] {false, true}) {
-                    FaultyDisk crashing = FaultyDisk.holding(changed);
+                    FaultyDisk crashing = FaultyDisk.withFiles(changed);
                     crashing.losePowerAt(operation);
-                    whole = StorageRig.start(crashing, StorageRig.salvaging(), rig.journal).isOpened();
+                    whole = StorageRig.start(crashing, StorageRig.salvaging(), rig.journal)
+                            .isOpened();
                     FaultyDisk left = crashing.afterPowerLoss(() -> survives);
-                    StorageRig.start(left, StorageRig.salvaging(), rig.journal).opened();
+                    StorageRig.start(left, StorageRig.salvaging(), rig.journal).assertOpened();
                     assertThat(left.files().values())
                             .as("%s after a crash at operation %d", name, operation)
                             .contains(damaged);

@@ -22,7 +22,7 @@ final class Sequences {
      * @param longer how many of the others there are at depth 2
      */
     Sequences(List<Step> steps, int length, int longer, Random random) {
-        int complete = Coverage.deeper(1, length + Coverage.depth() - 2);
+        int complete = Coverage.byDepth(1, length + Coverage.depth() - 2);
         List<List<Step>> ofLength = List.of(List.of());
         all.addAll(ofLength);
         for (int i = 0; i < complete; i++) {
@@ -31,7 +31,7 @@ final class Sequences {
                     .toList();
             all.addAll(ofLength);
         }
-        for (int i = 0; i < Coverage.deeper(longer / 30, longer * (Coverage.depth() - 1)); i++) {
+        for (int i = 0; i < Coverage.byDepth(longer / 30, longer * (Coverage.depth() - 1)); i++) {
             List<Step> sequence = List.of();
             for (int more = complete + 1 + i % 2; more > 0; more--) {
                 sequence = with(sequence, steps.get(random.nextInt(steps.size())));

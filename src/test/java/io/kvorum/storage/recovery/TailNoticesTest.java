@@ -35,12 +35,12 @@ class TailNoticesTest {
         FaultyDisk disk = new FaultyDisk();
         StorageRig rig = StorageRig.start(disk);
         rig.put("a", "1");
-        int firstCommitEnd = StorageRig.withoutSpace(disk).get(SEGMENT).length;
+        int firstCommitEnd = StorageRig.withoutPreallocation(disk).get(SEGMENT).length;
         rig.put("b", "2");
         SyncMark.NONE.withCommit(syncedCommit).write(disk);
 
         Map<String, byte[]> files = disk.files();
         byte[] torn = Arrays.copyOf(files.get(SEGMENT), firstCommitEnd + 10);
-        return rig.restartWith(files, SEGMENT, torn).opened().notices;
+        return rig.restartWith(files, SEGMENT, torn).assertOpened().notices;
     }
 }

@@ -22,9 +22,9 @@ import java.util.function.Supplier;
 /** Sequences of steps times the operations that the disk refuses. */
 final class TroubleMatrix {
     /** Of what a failed sync was to write, so many different parts are on disk in turn; if there are more, so many of them. */
-    private static final int EVERY_PART = Coverage.deeper(32, 256);
+    private static final int EVERY_PART = Coverage.byDepth(32, 256);
 
-    private static final int SOME_PARTS = Coverage.deeper(8, 64);
+    private static final int SOME_PARTS = Coverage.byDepth(8, 64);
 
     private static final long[] ROOM = {0, 1, 60, 130, 500, 1_000};
 
@@ -49,7 +49,7 @@ final class TroubleMatrix {
             Choices lands = new Choices();
             boolean more = true;
             for (int i = 0; more && i < EVERY_PART; i++) {
-                more = failSync(steps, operation, lands::again) && lands.next();
+                more = failSync(steps, operation, lands::rewind) && lands.next();
             }
             for (int i = 0; more && i < SOME_PARTS; i++) {
                 long part = seed + i;
@@ -67,7 +67,7 @@ final class TroubleMatrix {
                 failed[0] |= now;
                 return now;
             });
-            disk.landOnFailedSyncs(lands.get());
+            disk.persistOnFailedSyncs(lands.get());
             return Life.on(disk, settings, steps);
         };
         Life life = lives.get();
@@ -107,7 +107,7 @@ final class TroubleMatrix {
     private void afterPowerLoss(String what, Life life) {
         Random random = new Random(seed + life.toString().hashCode());
         for (FaultyDisk left : PowerLosses.of(life.disk(), random, coverage)) {
-            left.limitTo(Long.MAX_VALUE);
+            left.setCapacity(Long.MAX_VALUE);
             life.check(what + ", then the power lost, " + left.files().keySet() + " left", () -> {
                 Aftermath aftermath = new Aftermath(settings, life.journal().copy(), coverage);
                 aftermath.goOn(aftermath.powerCameBack(left));
@@ -145,7 +145,7 @@ final class TroubleMatrix {
             assertThat(killed.journal().waiting())
                     .as("writes without an answer")
                     .isEmpty();
-            killed.disk().limitTo(Long.MAX_VALUE);
+            killed.disk().setCapacity(Long.MAX_VALUE);
             Aftermath aftermath = new Aftermath(settings, killed.journal(), coverage);
             aftermath.goOn(aftermath.killed(killed.disk()));
         });
@@ -156,7 +156,7 @@ final class TroubleMatrix {
     /** Without a restart, unless the disk became full during one. */
     private void goOn(Life life) {
         StorageRig rig = life.rig();
-        life.disk().limitTo(Long.MAX_VALUE);
+        life.disk().setCapacity(Long.MAX_VALUE);
         if (life.stopped()) {
             coverage.count("came to: a start is refused");
             return;
@@ -171,7 +171,7 @@ final class TroubleMatrix {
         // Refused at most once more: a refused write looks whether there is room, one that took none a second later.
         rig.put("room", "perhaps");
         rig.clock.advanceMillis(1_000);
-        rig.settle();
+        rig.runUntilIdle();
         new Aftermath(settings, life.journal(), coverage).goOn(rig);
     }
 }

@@ -74,10 +74,10 @@ class PacedBackgroundTest {
         paced.stop(trouble);
         paced.stop(new IOException("a second one"));
         assertThat(ended).containsExactly(trouble);
-        assertThat(scheduler.waiting()).isZero();
+        assertThat(scheduler.pendingTasks()).isZero();
         paced.run(() -> "another", ended::add, ended::add);
         assertThat(ended).containsExactly(trouble, trouble);
-        assertThat(background.waiting()).isZero();
+        assertThat(background.pendingTasks()).isZero();
     }
 
     @Test
@@ -109,6 +109,6 @@ class PacedBackgroundTest {
                 ended::add);
         assertThat(background.runOne()).isTrue();
         assertThat(ended).containsExactly(trouble);
-        assertThat(scheduler.waiting()).isZero();
+        assertThat(scheduler.pendingTasks()).isZero();
     }
 }

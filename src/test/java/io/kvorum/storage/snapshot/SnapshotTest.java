@@ -44,7 +44,7 @@ class SnapshotTest {
         for (int i = 0; i < keys; i++) {
             rig.append("key" + i, "value" + i);
         }
-        rig.settle();
+        rig.runUntilIdle();
     }
 
     @Test
@@ -54,7 +54,7 @@ class SnapshotTest {
         assertThat(result.records()).isEqualTo(2000);
         assertThat(result.bytes()).isEqualTo(disk.files().get(SnapshotWriter.FILE).length);
         assertThat(disk.files()).containsOnlyKeys("identity.json", "snapshot.json", "wal-2.ndjson");
-        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
+        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).assertOpened();
         next.journal.checkAgainst(next.engine);
         assertThat(next.engine.lastCommit()).isEqualTo(rig.engine.lastCommit());
         assertThat(assertSucceeded(next.snapshot()).skipped()).isTrue();
@@ -92,7 +92,7 @@ class SnapshotTest {
         assertThat(rig.engine.remove("key1", rig.engine.find("key1").digest())).isTrue();
         assertThat(assertSucceeded(rig.snapshot()).records()).isEqualTo(2);
         assertThat(assertSucceeded(rig.snapshot()).skipped()).isTrue();
-        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
+        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).assertOpened();
         assertThat(next.engine.find("key1")).isNull();
         assertThat(next.engine.store().size()).isEqualTo(2);
     }
@@ -121,7 +121,7 @@ class SnapshotTest {
         RecordDigest digest = rig.engine.find("key0").digest();
         rig.append("key0", "newer");
         assertThat(rig.engine.remove("key0", digest)).isFalse();
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(rig.engine.remove("key0", digest)).isFalse();
         assertThat(rig.engine.find("key0")).isNotNull();
     }
@@ -130,7 +130,7 @@ class SnapshotTest {
     private static SnapshotResult shortenedLog(StorageRig store) {
         List<SnapshotResult> results = new ArrayList<>();
         store.engine.snapshots().shortenLog(results::add, failure -> {});
-        store.settle();
+        store.runUntilIdle();
         assertThat(results).hasSize(1);
         return results.get(0).skipped() ? null : results.get(0);
     }
@@ -139,7 +139,7 @@ class SnapshotTest {
     private static StorageRig larger(FaultyDisk disk, long reserve) {
         StorageRig store = StorageRig.start(
                         disk, StorageRig.with(FsyncPolicy.ALWAYS, 8_000, reserve, false), new Journal())
-                .opened();
+                .assertOpened();
         for (int i = 0; i < 100; i++) {
             store.put("key" + i, "v".repeat(200));
         }
@@ -187,8 +187,8 @@ class SnapshotTest {
         for (int i = 0; i < 99; i++) {
             store.append("key" + i, "w".repeat(200));
         }
-        store.settle();
-        StorageRig next = store.restart(small.afterPowerLoss(() -> false)).opened();
+        store.runUntilIdle();
+        StorageRig next = store.restart(small.afterPowerLoss(() -> false)).assertOpened();
         next.put("key1", "changed");
         assertThat(shortenedLog(next).records()).isEqualTo(100);
     }
@@ -199,7 +199,7 @@ class SnapshotTest {
         StorageRig store = larger(small, 1_000_000);
         store.put("key1", "changed");
         assertThat(shortenedLog(store)).isNull();
-        small.limitTo(1_000_000);
+        small.setCapacity(1_000_000);
         assertSucceeded(store.put("key2", "notices that there is no room"));
         assertThat(assertFailed(store.put("key2", "changed"))).isInstanceOf(KvorumException.class);
         assertThat(shortenedLog(store).records()).isEqualTo(100);
@@ -210,7 +210,7 @@ class SnapshotTest {
     void a_log_is_cut_while_the_disk_still_has_room_for_a_snapshot() {
         FaultyDisk small = new FaultyDisk();
         StorageRig store = larger(small, 0);
-        small.limitTo(small.used() + small.files().get("snapshot.json").length * 3 / 2);
+        small.setCapacity(small.usedBytes() + small.files().get("snapshot.json").length * 3 / 2);
         int snapshots = 0;
         for (int i = 0; i < 500; i++) {
             assertSucceeded(store.put("key" + i % 100, "w".repeat(200)), "write " + i);
@@ -237,9 +237,9 @@ class SnapshotTest {
             rig.background.runOne();
             rig.scheduler.runOne();
         }
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(rig.journal.acknowledged().size()).isGreaterThan(3010);
-        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
+        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).assertOpened();
         next.journal.checkAgainst(next.engine);
     }
 
@@ -257,7 +257,7 @@ class SnapshotTest {
             assertThat(store.background.runOne() || store.scheduler.runOne()).isTrue();
         }
         assertThat(segments(small)).isGreaterThan(2);
-        store.settle();
+        store.runUntilIdle();
         assertThat(segments(small)).isEqualTo(1);
     }
 
@@ -266,19 +266,19 @@ class SnapshotTest {
         FaultyDisk small = new FaultyDisk();
         StorageRig store = withManySegments(small);
         Predicate<String> stuck = List.of("wal-1.ndjson", "wal-3.ndjson")::contains;
-        small.refuseToDelete(stuck);
+        small.failDeletesOf(stuck);
         assertThat(assertSucceeded(store.snapshot()).records()).isEqualTo(100);
         assertThat(small.files()).containsKeys("wal-1.ndjson", "wal-3.ndjson");
         assertThat(segments(small)).isEqualTo(3);
         assertThat(store.notices).hasSize(1).first().asString().contains("wal-1.ndjson (", "wal-3.ndjson (");
         FaultyDisk left = small.afterPowerLoss(() -> false);
-        left.refuseToDelete(stuck);
-        StorageRig crashed = store.restart(left).opened();
+        left.failDeletesOf(stuck);
+        StorageRig crashed = store.restart(left).assertOpened();
         crashed.journal.checkAgainst(crashed.engine);
         assertThat(crashed.notices)
                 .anyMatch(notice -> notice.contains("wal-1.ndjson (") && notice.contains("wal-3.ndjson ("));
 
-        small.refuseToDelete(name -> false);
+        small.failDeletesOf(name -> false);
         store.put("one", "more");
         store.snapshot();
         assertThat(segments(small)).isEqualTo(1);
@@ -289,7 +289,7 @@ class SnapshotTest {
     void an_old_segment_that_cannot_be_shortened_is_deleted_whole() {
         FaultyDisk small = new FaultyDisk();
         StorageRig store = withManySegments(small);
-        small.refuseToOpen("wal-1.ndjson"::equals);
+        small.failOpensOf("wal-1.ndjson"::equals);
         store.snapshot();
         assertThat(segments(small)).isEqualTo(1);
         assertThat(store.notices).isEmpty();
@@ -300,7 +300,7 @@ class SnapshotTest {
         FaultyDisk small = new FaultyDisk();
         StorageRig store = withManySegments(small);
         untilFirstSegmentShrinks(store, small);
-        StorageRig next = store.restart(small.afterPowerLoss(() -> true)).opened();
+        StorageRig next = store.restart(small.afterPowerLoss(() -> true)).assertOpened();
         next.journal.checkAgainst(next.engine);
         assertThat(next.engine.store().size()).isEqualTo(100);
     }
@@ -316,7 +316,7 @@ class SnapshotTest {
     void a_snapshot_read_back_is_written_again_in_the_same_order_for_the_store_has_its_seed() {
         fill(300);
         rig.snapshot();
-        StorageRig next = rig.restart(disk.afterKill()).opened();
+        StorageRig next = rig.restart(disk.afterKill()).assertOpened();
         List<String> before = records(disk);
         next.put("key0", "changed");
         next.snapshot();
@@ -347,7 +347,7 @@ class SnapshotTest {
                 .put("crc", Checksum.hex(Checksum.of(body, 0, body.length)))
                 .seal();
         files.put(SnapshotWriter.FILE, (new String(body, UTF_8) + new String(end, UTF_8) + "\n").getBytes(UTF_8));
-        StorageRig next = rig.restart(FaultyDisk.holding(files)).opened();
+        StorageRig next = rig.restart(FaultyDisk.withFiles(files)).assertOpened();
         next.journal.checkAgainst(next.engine);
         assertThat(next.engine.store().size()).isEqualTo(30);
     }
@@ -357,7 +357,7 @@ class SnapshotTest {
     private static void untilSnapshotBeforeShrinks(StorageRig store, FaultyDisk disk) {
         store.snapshot();
         store.append("one", "more");
-        store.settle();
+        store.runUntilIdle();
         store.engine.snapshots().take(done -> {}, failure -> {});
         while (!disk.lastOperation().equals(SHORTENED)) {
             assertThat(store.background.runOne() || store.scheduler.runOne()).isTrue();
@@ -383,7 +383,11 @@ class SnapshotTest {
             operations = small.operations();
         }
         assertThat(piecesAfterIt).isGreaterThan(5);
-        assertThat(store.restart(small.afterKill()).opened().engine.store().size())
+        assertThat(store.restart(small.afterKill())
+                        .assertOpened()
+                        .engine
+                        .store()
+                        .size())
                 .isEqualTo(102);
     }
 
@@ -450,7 +454,7 @@ class SnapshotTest {
         StorageRig store = withManySegments(small);
         untilSnapshotBeforeShrinks(store, small);
         Seeds.forEach(30, (random, round) -> {
-            StorageRig next = store.restart(small.afterPowerLoss(random)).opened();
+            StorageRig next = store.restart(small.afterPowerLoss(random)).assertOpened();
             next.journal.checkAgainst(next.engine);
             assertThat(next.engine.store().size()).isEqualTo(101);
         });
@@ -464,7 +468,7 @@ class SnapshotTest {
         List<Object> outcomes = new ArrayList<>();
         rig.engine.snapshots().take(outcomes::add, outcomes::add);
         // Pieces that take their time while somebody writes, until one is followed by a pause.
-        while (rig.scheduler.runOne() || rig.scheduler.waiting() == 0) {
+        while (rig.scheduler.runOne() || rig.scheduler.pendingTasks() == 0) {
             rig.append("busy", "v");
             rig.clock.advanceMillis(2);
             while (rig.background.runOne()) {
@@ -474,7 +478,7 @@ class SnapshotTest {
         assertThat(outcomes).isEmpty();
         disk.failSyncsOf(name -> name.startsWith("wal-"));
         rig.append("late", "v");
-        rig.settle();
+        rig.runUntilIdle();
 
         assertThat(rig.hasFatalError()).isTrue();
         assertThat(outcomes).hasSize(1).first().isInstanceOf(Throwable.class);
@@ -484,10 +488,10 @@ class SnapshotTest {
 
     private static StorageRig withManySegments(FaultyDisk disk) {
         StorageRig store = StorageRig.start(disk, StorageRig.with(FsyncPolicy.ALWAYS, 8_000, 0, false), new Journal())
-                .opened();
+                .assertOpened();
         for (int i = 0; i < 100; i++) {
             store.append("key" + i, "v".repeat(200));
-            store.settle();
+            store.runUntilIdle();
         }
         return store;
     }
@@ -523,7 +527,7 @@ class SnapshotTest {
         List<SnapshotResult> results = new ArrayList<>();
         rig.engine.snapshots().take(results::add, failure -> {});
         rig.engine.snapshots().take(results::add, failure -> {});
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(results).hasSize(2);
         assertThat(results.get(0)).isSameAs(results.get(1));
     }
@@ -534,18 +538,18 @@ class SnapshotTest {
         rig.snapshot();
         for (int room = 0; room < 12_000; room += 500) {
             rig.write("key1", Value.text("r" + room), null);
-            rig.settle();
-            disk.limitTo(disk.used() + room);
+            rig.runUntilIdle();
+            disk.setCapacity(disk.usedBytes() + room);
             List<Throwable> failures = new ArrayList<>();
             List<SnapshotResult> results = new ArrayList<>();
             rig.engine.snapshots().take(results::add, failures::add);
-            rig.settle();
+            rig.runUntilIdle();
             assertThat(failures.size() + results.size()).isEqualTo(1);
             assertThat(failures).allMatch(failure -> failure instanceof DiskFullException);
             assertThat(disk.files()).doesNotContainKey(SnapshotWriter.TEMPORARY_FILE);
             rig.assertNoFatalError();
-            disk.limitTo(Long.MAX_VALUE);
-            StorageRig next = rig.restart(disk.afterPowerLoss(() -> true)).opened();
+            disk.setCapacity(Long.MAX_VALUE);
+            StorageRig next = rig.restart(disk.afterPowerLoss(() -> true)).assertOpened();
             assertThat(next.value("key1")).isEqualTo("r" + room);
         }
         assertSucceeded(rig.put("key1", "after"));
@@ -555,7 +559,7 @@ class SnapshotTest {
     @Test
     void failed_snapshots_do_not_leave_a_segment_each() {
         fill(50);
-        disk.limitTo(disk.used() + 500);
+        disk.setCapacity(disk.usedBytes() + 500);
         for (int i = 0; i < 5; i++) {
             assertFailed(rig.snapshot());
         }
@@ -570,7 +574,7 @@ class SnapshotTest {
         assertFailed(rig.snapshot());
         assertThat(rig.fatal).hasMessageContaining(SnapshotWriter.TEMPORARY_FILE);
         disk.failSyncsOf(name -> false);
-        StorageRig next = rig.restart(disk.afterKill()).opened();
+        StorageRig next = rig.restart(disk.afterKill()).assertOpened();
         next.journal.checkAgainst(next.engine);
     }
 
@@ -582,8 +586,8 @@ class SnapshotTest {
         rig.snapshot();
         Map<String, byte[]> both = new TreeMap<>(disk.files());
         both.put("wal-1.ndjson", before.get("wal-1.ndjson"));
-        FaultyDisk leftover = FaultyDisk.holding(both);
-        StorageRig next = rig.restart(leftover).opened();
+        FaultyDisk leftover = FaultyDisk.withFiles(both);
+        StorageRig next = rig.restart(leftover).assertOpened();
         next.journal.checkAgainst(next.engine);
         assertThat(leftover.files()).doesNotContainKey("wal-1.ndjson");
     }
@@ -612,10 +616,10 @@ class SnapshotTest {
             throw new AssertionError(e);
         }
         log.put(SnapshotWriter.FILE, fuzzy.files().get(SnapshotWriter.FILE));
-        StorageRig next = rig.restart(FaultyDisk.holding(log)).opened();
+        StorageRig next = rig.restart(FaultyDisk.withFiles(log)).assertOpened();
         next.journal.checkAgainst(next.engine);
         for (String key : rig.journal.keys()) {
-            assertThat(next.held(key)).isEqualTo(rig.held(key));
+            assertThat(next.storedRecord(key)).isEqualTo(rig.storedRecord(key));
         }
     }
 
@@ -631,7 +635,7 @@ class SnapshotTest {
                         done -> events.add("no"),
                         failure -> events.add(
                                 ((KvorumException) failure).code() == FailureCode.NOT_READY ? "refused" : "no"));
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(events).containsExactly("refused", "snapshot", "closed null");
     }
 }

@@ -36,8 +36,8 @@ class ExpiredRecordsTest {
     @Test
     void each_record_is_shown_once_it_is_needed_no_more_until_it_is_gone() {
         store.put(Versions.first("lasts", "a", 1_000, "v"));
-        store.put(Versions.ending("soon", "a", 1_000, "v", 500));
-        store.put(Versions.ending("later", "a", 1_000, "v", 5_000));
+        store.put(Versions.expiring("soon", "a", 1_000, "v", 500));
+        store.put(Versions.expiring("later", "a", 1_000, "v", 5_000));
 
         assertThat(expired(store, 1_499)).isEmpty();
         assertThat(expired(store, 1_500)).containsExactly("soon");
@@ -76,7 +76,7 @@ class ExpiredRecordsTest {
             model.remove(key);
         } else {
             Record record = random.nextBoolean()
-                    ? Versions.ending(key, "a", random.nextInt(3_000), "v", 1 + random.nextInt(4_000))
+                    ? Versions.expiring(key, "a", random.nextInt(3_000), "v", 1 + random.nextInt(4_000))
                     : Record.of(key, RandomRecords.versioned(random));
             store.put(record);
             model.put(key, record);

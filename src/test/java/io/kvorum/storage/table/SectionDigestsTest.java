@@ -74,9 +74,9 @@ class SectionDigestsTest {
         MemoryStore one = store(1);
         MemoryStore other = store(2);
         one.put(bare);
-        other.put(Versions.attributed(bare, "7"));
+        other.put(Versions.withUnknownAttributes(bare, "7"));
         assertThat(digests(one)).isNotEqualTo(digests(other));
-        one.put(Versions.attributed(bare, "7"));
+        one.put(Versions.withUnknownAttributes(bare, "7"));
         assertThat(digests(one)).isEqualTo(digests(other));
     }
 

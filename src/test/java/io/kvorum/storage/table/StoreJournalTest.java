@@ -55,13 +55,13 @@ class StoreJournalTest {
     void fingerprint_of_a_packed_record_is_that_of_its_state_at_any_time() {
         assertThat(store.fingerprint("k", 0)).isEqualTo(Fingerprint.NO_VALUE);
         Seeds.forEach(500, (random, i) -> {
-            Record ending = Versions.ending("k", "node1@a", 1_000, "v", 1 + random.nextInt(100));
+            Record ending = Versions.expiring("k", "node1@a", 1_000, "v", 1 + random.nextInt(100));
             Record record =
                     switch (i % 3) {
                         case 0 -> ending;
                         case 1 ->
-                            Versions.beside(
-                                    ending, Versions.ending("k", "node2@b", 1_001, "w", 1 + random.nextInt(100)));
+                            Versions.mergedAsSiblings(
+                                    ending, Versions.expiring("k", "node2@b", 1_001, "w", 1 + random.nextInt(100)));
                         default -> Record.of("k", RandomRecords.versioned(random));
                     };
             store.put(record);

@@ -31,7 +31,7 @@ class StoreThreadsTest {
                 .mapToObj(i -> Versions.first("key" + i, "node1@a", 1_000, null))
                 .toList();
         AtomicBoolean done = new AtomicBoolean();
-        Threads.together(2, number -> {
+        Threads.runConcurrently(2, number -> {
             if (number == 0) {
                 deleted.forEach(store::put);
                 done.set(true);
@@ -48,7 +48,7 @@ class StoreThreadsTest {
     @Tag("long")
     void a_new_key_is_seen_by_other_threads() throws InterruptedException {
         Record written = Versions.first("key", "node1@a", 1_000, "value");
-        Threads.requireSeen(
+        Threads.assertVisible(
                 () -> {
                     while (store.liveKeys() == 0) {}
                 },
@@ -62,7 +62,7 @@ class StoreThreadsTest {
         int puts = 500;
         BlockingQueue<List<Packed>> handed = new LinkedBlockingQueue<>();
         FastLineBuffer lines = new FastLineBuffer();
-        Threads.together(2, number -> {
+        Threads.runConcurrently(2, number -> {
             for (int round = 0; round < rounds; round++) {
                 if (number == 0) {
                     for (int i = round * puts; i < (round + 1) * puts; i++) {

@@ -53,7 +53,8 @@ class StoredHashesTest {
 
     @Test
     void the_hashes_of_attributes_stay_what_they_are() {
-        Record record = Versions.attributed(Versions.first("hello", "node1@0123456789abcdef", 7, "world"), "7");
+        Record record =
+                Versions.withUnknownAttributes(Versions.first("hello", "node1@0123456789abcdef", 7, "world"), "7");
         Packed packed = packer.pack("hello".getBytes(StandardCharsets.UTF_8), record);
         assertThat(packer.digest(packed)).hasToString("e1e3da5dc7633cad32688830fee1ff12");
         assertThat(packer.hashOfDots(packed)).isEqualTo(8307038388859585744L);

@@ -21,15 +21,15 @@ class FsyncPolicyTest {
     void interval_acknowledges_at_once_and_is_durable_after_the_interval() {
         FaultyDisk disk = new FaultyDisk();
         StorageSettings settings = StorageRig.with(FsyncPolicy.INTERVAL, 1 << 20, 0, false);
-        StorageRig rig = StorageRig.start(disk, settings, new Journal()).opened();
+        StorageRig rig = StorageRig.start(disk, settings, new Journal()).assertOpened();
         assertSucceeded(rig.put("k", "1"));
         assertSucceeded(rig.put("k", "2"));
-        assertThat(rig.restart(disk.afterPowerLoss(() -> false)).opened().value("k"))
+        assertThat(rig.restart(disk.afterPowerLoss(() -> false)).assertOpened().value("k"))
                 .isNull();
         rig.clock.advanceMillis(100);
-        rig.settle();
-        assertThat(rig.scheduler.waiting()).isZero();
-        assertThat(rig.restart(disk.afterPowerLoss(() -> false)).opened().value("k"))
+        rig.runUntilIdle();
+        assertThat(rig.scheduler.pendingTasks()).isZero();
+        assertThat(rig.restart(disk.afterPowerLoss(() -> false)).assertOpened().value("k"))
                 .isEqualTo("2");
     }
 
@@ -38,11 +38,11 @@ class FsyncPolicyTest {
         for (FsyncPolicy policy : FsyncPolicy.values()) {
             FaultyDisk disk = new FaultyDisk();
             StorageRig rig =
-                    StorageRig.start(disk, policy(policy), new Journal()).opened();
+                    StorageRig.start(disk, policy(policy), new Journal()).assertOpened();
             for (int i = 0; i < 20; i++) {
                 rig.put("k" + i % 3, "v" + i);
             }
-            StorageRig next = rig.restart(disk.afterKill()).opened();
+            StorageRig next = rig.restart(disk.afterKill()).assertOpened();
             next.journal.checkAgainst(next.engine);
         }
     }
@@ -53,18 +53,18 @@ class FsyncPolicyTest {
             FsyncPolicy policy = i % 2 == 0 ? FsyncPolicy.INTERVAL : FsyncPolicy.NEVER;
             FaultyDisk disk = new FaultyDisk();
             StorageSettings settings = StorageRig.with(policy, 10_000, 0, false);
-            StorageRig rig = StorageRig.start(disk, settings, new Journal()).opened();
+            StorageRig rig = StorageRig.start(disk, settings, new Journal()).assertOpened();
             for (int write = 0; write < 30; write++) {
                 rig.append("k" + write % 5, "v".repeat(random.nextInt(300)) + write);
                 if (random.nextInt(3) == 0) {
-                    rig.settle();
+                    rig.runUntilIdle();
                 }
                 rig.clock.advanceMillis(random.nextInt(40));
             }
-            StorageRig next = rig.restart(disk.afterPowerLoss(random)).opened();
+            StorageRig next = rig.restart(disk.afterPowerLoss(random)).assertOpened();
             next.journal.checkNothingInvented(next.engine);
             assertSucceeded(next.put("k0", "after"));
-            assertThat(next.restart(disk.afterKill()).opened().engine).isNotNull();
+            assertThat(next.restart(disk.afterKill()).assertOpened().engine).isNotNull();
         });
     }
 
@@ -73,13 +73,13 @@ class FsyncPolicyTest {
         for (FsyncPolicy policy : FsyncPolicy.values()) {
             FaultyDisk disk = new FaultyDisk();
             StorageRig rig =
-                    StorageRig.start(disk, policy(policy), new Journal()).opened();
+                    StorageRig.start(disk, policy(policy), new Journal()).assertOpened();
             for (int i = 0; i < 20; i++) {
                 rig.put("k" + i, "v" + i);
             }
             String actor = rig.engine.actor();
             assertSucceeded(rig.close());
-            StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
+            StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).assertOpened();
             next.journal.checkAgainst(next.engine);
             assertThat(next.engine.actor()).isEqualTo(actor);
         }

@@ -34,8 +34,9 @@ class OverwriteTest {
 
     @BeforeEach
     void start() {
-        rig = StorageRig.start(disk, StorageRig.roomy(), new Journal()).opened();
-        disk.overwriteOn(kernel);
+        rig = StorageRig.start(disk, StorageRig.withLargePreallocation(), new Journal())
+                .assertOpened();
+        disk.enableOverwrites(kernel);
         // The first makes space, and the file is ready after it.
         rig.put("first", "1");
     }
@@ -43,7 +44,7 @@ class OverwriteTest {
     private void begin(String key, String value) {
         Appended appended = rig.append(key, value);
         StorageRig.whenDurable(rig.engine, appended.sequence()).onComplete(outcome -> outcomes.add(outcome));
-        rig.settle();
+        rig.runUntilIdle();
     }
 
     /** After it the background is asked for more while the next batch is written. */
@@ -55,14 +56,17 @@ class OverwriteTest {
     private void write(String key, String value) {
         begin(key, value);
         kernel.runOne();
-        rig.settle();
+        rig.runUntilIdle();
     }
 
     private void stopDuringAnOverwrite() {
         begin("k", "1");
         disk.failSyncsOf("members.json.tmp"::equals);
-        rig.engine.metadata().replaceFile("members.json", new byte[] {'{', '}'}, failure -> outcomes.add(StorageRig.outcomeOf(failure)));
-        rig.settle();
+        rig.engine
+                .metadata()
+                .replaceFile(
+                        "members.json", new byte[] {'{', '}'}, failure -> outcomes.add(StorageRig.outcomeOf(failure)));
+        rig.runUntilIdle();
         assertThat(rig.hasFatalError()).isTrue();
     }
 
@@ -72,41 +76,41 @@ class OverwriteTest {
 
     @Test
     void a_batch_that_fits_in_the_space_is_acknowledged_when_the_kernel_has_it_on_disk() {
-        long length = disk.used();
+        long length = disk.usedBytes();
         begin("k", "over");
         assertThat(outcomes).as("before the kernel has it on disk").isEmpty();
         assertThat(rig.value("k")).isNull();
         assertThat(kernel.runOne()).isTrue();
         assertThat(outcomes).hasSize(1).allMatch(AsyncResult::succeeded);
         assertThat(rig.value("k")).isEqualTo("over");
-        assertThat(disk.used()).as("it took no room").isEqualTo(length);
-        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
+        assertThat(disk.usedBytes()).as("it took no room").isEqualTo(length);
+        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).assertOpened();
         assertThat(next.value("k")).isEqualTo("over");
     }
 
     @Test
     void a_batch_that_does_not_fit_is_written_by_the_background_and_makes_space_for_others() {
         begin("k", "x".repeat(1_350));
-        assertThat(kernel.waiting()).isZero();
+        assertThat(kernel.pendingTasks()).isZero();
         assertThat(outcomes).hasSize(1).allMatch(AsyncResult::succeeded);
         begin("k", "y");
-        assertThat(kernel.waiting()).isEqualTo(1);
+        assertThat(kernel.pendingTasks()).isEqualTo(1);
     }
 
     @Test
     void space_for_later_batches_is_made_before_one_finds_too_little() {
         useHalfOfTheSpace();
-        long length = disk.used();
+        long length = disk.usedBytes();
         begin("k", "while the background is asked for more");
-        assertThat(disk.used()).as("the length of the log").isGreaterThan(length);
+        assertThat(disk.usedBytes()).as("the length of the log").isGreaterThan(length);
         kernel.runOne();
         for (int i = 0; i < 2; i++) {
             begin("k", "x".repeat(100));
             assertThat(kernel.runOne()).as("whether batch " + i + " fitted in").isTrue();
-            rig.settle();
+            rig.runUntilIdle();
         }
         assertThat(outcomes).hasSize(4).allMatch(AsyncResult::succeeded);
-        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
+        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).assertOpened();
         assertThat(next.value("k")).hasSize(100);
         assertThat(next.notices).isEmpty();
     }
@@ -114,7 +118,7 @@ class OverwriteTest {
     @Test
     void a_batch_that_cannot_be_handed_over_for_want_of_memory_ends_the_store() {
         OutOfMemoryError cause = new OutOfMemoryError("Java heap space");
-        disk.overwriteOn(new Background() {
+        disk.enableOverwrites(new Background() {
             @Override
             public <T> void run(Work<T> work, Consumer<T> succeeded, Consumer<Throwable> failed) {
                 throw cause;
@@ -129,13 +133,13 @@ class OverwriteTest {
 
     @Test
     void a_disk_without_room_for_more_space_keeps_nothing_of_it() {
-        disk.limitTo(disk.used() + 100);
-        long length = disk.used();
+        disk.setCapacity(disk.usedBytes() + 100);
+        long length = disk.usedBytes();
         useHalfOfTheSpace();
         begin("k", "while the background tries in vain");
-        assertThat(disk.used()).isEqualTo(length);
+        assertThat(disk.usedBytes()).isEqualTo(length);
         for (int seed = 0; seed < 20; seed++) {
-            assertThat(disk.afterPowerLoss(new Random(seed)).used())
+            assertThat(disk.afterPowerLoss(new Random(seed)).usedBytes())
                     .as("after a loss of power")
                     .isEqualTo(length);
         }
@@ -146,23 +150,23 @@ class OverwriteTest {
 
     @Test
     void a_disk_without_room_for_more_space_is_asked_again_after_a_second() {
-        disk.limitTo(disk.used() + 100);
+        disk.setCapacity(disk.usedBytes() + 100);
         useHalfOfTheSpace();
         write("k", "while the background tries in vain");
         int operations = disk.operations();
         write("k", "soon after");
         assertThat(disk.operations() - operations).as("a write and a sync").isEqualTo(2);
-        disk.limitTo(Long.MAX_VALUE);
-        long length = disk.used();
+        disk.setCapacity(Long.MAX_VALUE);
+        long length = disk.usedBytes();
         rig.clock.advanceMillis(1_000);
         write("k", "later");
-        assertThat(disk.used()).isGreaterThan(length);
+        assertThat(disk.usedBytes()).isGreaterThan(length);
     }
 
     @Test
     void a_disk_that_new_space_leaves_too_little_room_on_takes_no_more_writes() {
         useHalfOfTheSpace();
-        disk.limitTo(disk.used() - disk.files().get(LOG).length + rig.settings.segmentBytes());
+        disk.setCapacity(disk.usedBytes() - disk.files().get(LOG).length + rig.settings.segmentBytes());
         write("k", "while space is made up to the end of the segment");
         assertThat(outcomes).hasSize(2).allMatch(AsyncResult::succeeded);
         assertThat(code(assertFailed(rig.put("k", "2")))).isEqualTo(FailureCode.DISK_FULL);
@@ -172,15 +176,15 @@ class OverwriteTest {
     @Test
     void a_disk_that_has_room_again_takes_one_write_after_the_other() {
         useHalfOfTheSpace();
-        disk.limitTo(disk.used());
+        disk.setCapacity(disk.usedBytes());
         Appended appended = rig.append("k", "lands before the background finds the disk full");
         StorageRig.whenDurable(rig.engine, appended.sequence()).onComplete(outcome -> outcomes.add(outcome));
         rig.scheduler.runOne();
         kernel.runOne();
-        rig.settle();
-        disk.limitTo(Long.MAX_VALUE);
+        rig.runUntilIdle();
+        disk.setCapacity(Long.MAX_VALUE);
         rig.clock.advanceMillis(2_000);
-        rig.settle();
+        rig.runUntilIdle();
 
         write("k", "first");
         write("k", "second");
@@ -213,7 +217,7 @@ class OverwriteTest {
         begin("b", "x".repeat(2_000));
         assertThat(rig.batches).as("of the first write alone").hasSize(1);
         kernel.runOne();
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(outcomes).hasSize(2).allMatch(AsyncResult::succeeded);
     }
 
@@ -223,9 +227,9 @@ class OverwriteTest {
         begin("k", "z".repeat(300));
         kernel.runOne();
         assertThat(outcomes).as("a part of it is in the file").isEmpty();
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(outcomes).hasSize(1).allMatch(AsyncResult::succeeded);
-        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
+        StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).assertOpened();
         assertThat(next.value("k")).hasSize(300);
     }
 
@@ -235,12 +239,14 @@ class OverwriteTest {
         begin("after", "2");
         disk.failSyncsOf(LOG::equals);
         kernel.runOne();
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(rig.fatal).isInstanceOf(FsyncFailedException.class).hasMessageContaining(LOG);
         assertThat(outcomes).hasSize(2).allMatch(outcome -> code(outcome.cause()) == FailureCode.OUTCOME_UNKNOWN);
         assertThat(rig.value("k")).isNull();
         disk.failSyncsOf(name -> false);
-        assertThat(assertFailed(rig.close())).as("a shutdown that was not clean").isInstanceOf(FsyncFailedException.class);
+        assertThat(assertFailed(rig.close()))
+                .as("a shutdown that was not clean")
+                .isInstanceOf(FsyncFailedException.class);
     }
 
     @Test
@@ -249,7 +255,7 @@ class OverwriteTest {
         disk.refuseOverwrites(() -> true);
         kernel.runOne();
         int operations = disk.operations();
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(disk.operations()).isEqualTo(operations);
     }
 
@@ -258,10 +264,10 @@ class OverwriteTest {
         stopDuringAnOverwrite();
         List<Throwable> closed = new ArrayList<>();
         rig.engine.close(closed::add);
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(closed).as("while the kernel writes").isEmpty();
         kernel.runOne();
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(closed).singleElement().isEqualTo(rig.fatal);
         assertThat(disk.openFiles()).isZero();
     }
@@ -271,13 +277,13 @@ class OverwriteTest {
         begin("k", "1");
         List<Throwable> closed = new ArrayList<>();
         rig.engine.close(closed::add);
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(closed).isEmpty();
         kernel.runOne();
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(closed).hasSize(1).containsOnlyNulls();
         assertThat(disk.files()).containsKeys("clean.json", "snapshot.json");
-        assertThat(rig.restart(disk).opened().value("k")).isEqualTo("1");
+        assertThat(rig.restart(disk).assertOpened().value("k")).isEqualTo("1");
     }
 
     @Test
@@ -285,24 +291,24 @@ class OverwriteTest {
         FaultyDisk loose = FaultyDisk.overwritable();
         StorageRig other = StorageRig.start(
                         loose, StorageRig.with(FsyncPolicy.NEVER, 1 << 20, 0, false), new Journal(FsyncPolicy.NEVER))
-                .opened();
-        loose.overwriteOn(kernel);
+                .assertOpened();
+        loose.enableOverwrites(kernel);
         for (int i = 0; i < 3; i++) {
             other.write("k", Value.text("v" + i), null);
-            other.settle();
+            other.runUntilIdle();
         }
-        assertThat(kernel.waiting()).isZero();
+        assertThat(kernel.pendingTasks()).isZero();
         assertThat(other.value("k")).isEqualTo("v2");
     }
 
     @Test
     void room_is_looked_at_a_second_after_a_batch_that_took_none() {
-        disk.limitTo(disk.used() + 10_000);
+        disk.setCapacity(disk.usedBytes() + 10_000);
         begin("k", "1");
         kernel.runOne();
-        disk.limitTo(disk.used());
+        disk.setCapacity(disk.usedBytes());
         rig.clock.advanceMillis(1_000);
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(code(assertFailed(rig.put("k", "2")))).isEqualTo(FailureCode.DISK_FULL);
     }
 }

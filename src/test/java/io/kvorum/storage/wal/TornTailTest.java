@@ -30,9 +30,9 @@ class TornTailTest {
         rig.append("warm", "up");
         rig.append("b", "2");
         rig.append("a", "3");
-        rig.settle();
+        rig.runUntilIdle();
         assertThat(rig.batches).containsExactly(1, 1, 2);
-        return StorageRig.withoutSpace(disk);
+        return StorageRig.withoutPreallocation(disk);
     }
 
     private static int offsetOfLastBatch(byte[] wal) {
@@ -43,9 +43,9 @@ class TornTailTest {
     /** What a recovered store must still do: take writes, and be recovered again with nothing to say. */
     private static void assertSound(StorageRig recovered) {
         recovered.write("sound", Value.text("yes"), null);
-        recovered.settle();
+        recovered.runUntilIdle();
         StorageRig again =
-                recovered.restart(recovered.disk.afterPowerLoss(() -> false)).opened();
+                recovered.restart(recovered.disk.afterPowerLoss(() -> false)).assertOpened();
         assertThat(again.notices).isEmpty();
         assertThat(again.value("sound")).isEqualTo("yes");
     }
@@ -57,7 +57,7 @@ class TornTailTest {
         String text = new String(wal, UTF_8);
         for (int cut = 0; cut < wal.length; cut++) {
             StorageRig recovered =
-                    rig.restartWith(files, WAL, Arrays.copyOf(wal, cut)).opened();
+                    rig.restartWith(files, WAL, Arrays.copyOf(wal, cut)).assertOpened();
             String kept = text.substring(0, cut);
             String whole = kept.substring(0, kept.lastIndexOf('\n') + 1);
             long records =
@@ -102,14 +102,16 @@ class TornTailTest {
                 flipped[at] ^= (byte) mask;
                 StorageRig recovered = rig.restartWith(files, WAL, flipped);
                 if (at < lastBatch) {
-                    StorageException refusal = recovered.refused();
+                    StorageException refusal = recovered.assertOpenRefused();
                     assertThat(refusal.kind()).isEqualTo(Kind.CORRUPT);
                     assertThat(refusal)
                             .hasMessageContaining(WAL)
                             .hasMessageContaining("at byte")
                             .hasMessageContaining("--salvage");
                 } else {
-                    assertThat(recovered.opened().notices).as("flip at %d", at).hasSize(1);
+                    assertThat(recovered.assertOpened().notices)
+                            .as("flip at %d", at)
+                            .hasSize(1);
                     recovered.journal.checkNothingInvented(recovered.engine);
                     assertThat(recovered.value("warm")).isEqualTo("up");
                     if (at % 7 == 0) {
@@ -127,14 +129,14 @@ class TornTailTest {
         byte[] holed = wal.clone();
         int lastBatch = offsetOfLastBatch(wal);
         holed[lastBatch + 30] ^= 1;
-        StorageRig none = rig.restartWith(files, WAL, holed).opened();
-        assertThat(none.held("b")).isNull();
+        StorageRig none = rig.restartWith(files, WAL, holed).assertOpened();
+        assertThat(none.storedRecord("b")).isNull();
         assertThat(none.value("a")).isEqualTo("1");
         assertThat(none.engine.lastCommit()).isEqualTo(2);
 
         holed = wal.clone();
         holed[wal.length - 30] ^= 1;
-        StorageRig both = rig.restartWith(files, WAL, holed).opened();
+        StorageRig both = rig.restartWith(files, WAL, holed).assertOpened();
         assertThat(both.value("b")).isEqualTo("2");
         assertThat(both.value("a")).isEqualTo("3");
         assertThat(both.engine.lastCommit()).isEqualTo(3);
@@ -151,9 +153,11 @@ class TornTailTest {
         byte[] begun = Arrays.copyOf(wal, secondRecord);
         int secondBatch = text.indexOf('\n', text.indexOf("{\"commit\":1,")) + 1;
         begun[secondBatch + 20] ^= 1;
-        assertThat(rig.restartWith(files, WAL, begun).refused().kind()).isEqualTo(Kind.CORRUPT);
+        assertThat(rig.restartWith(files, WAL, begun).assertOpenRefused().kind())
+                .isEqualTo(Kind.CORRUPT);
         byte[] notBegun = Arrays.copyOf(begun, lastBatch);
-        assertThat(rig.restartWith(files, WAL, notBegun).opened().value("a")).isEqualTo("1");
+        assertThat(rig.restartWith(files, WAL, notBegun).assertOpened().value("a"))
+                .isEqualTo("1");
     }
 
     @Test
@@ -171,12 +175,12 @@ class TornTailTest {
                 twice.append(lines[i]).append(i == lost ? lines[i] : "");
             }
             assertThat(rig.restartWith(files, WAL, without.toString().getBytes(UTF_8))
-                            .refused()
+                            .assertOpenRefused()
                             .kind())
                     .as("without line %d", lost)
                     .isEqualTo(Kind.CORRUPT);
             assertThat(rig.restartWith(files, WAL, twice.toString().getBytes(UTF_8))
-                            .refused()
+                            .assertOpenRefused()
                             .kind())
                     .as("with line %d twice", lost)
                     .isEqualTo(Kind.CORRUPT);
@@ -190,7 +194,7 @@ class TornTailTest {
         for (byte fill : new byte[] {0, 'x', (byte) 0xff}) {
             byte[] longer = Arrays.copyOf(wal, wal.length + 10_000);
             Arrays.fill(longer, wal.length, longer.length, fill);
-            StorageRig recovered = rig.restartWith(files, WAL, longer).opened();
+            StorageRig recovered = rig.restartWith(files, WAL, longer).assertOpened();
             recovered.journal.checkAgainst(recovered.engine);
             assertThat(recovered.notices).hasSize(1);
             assertSound(recovered);
@@ -204,7 +208,7 @@ class TornTailTest {
         for (int space : new int[] {1, 600, 100_000}) {
             byte[] longer = Arrays.copyOf(wal, wal.length + space);
             Arrays.fill(longer, wal.length, longer.length, (byte) '\n');
-            StorageRig recovered = rig.restartWith(files, WAL, longer).opened();
+            StorageRig recovered = rig.restartWith(files, WAL, longer).assertOpened();
             recovered.journal.checkAgainst(recovered.engine);
             assertThat(recovered.notices).isEmpty();
             assertSound(recovered);
@@ -220,7 +224,7 @@ class TornTailTest {
             for (int from = lastBatch; from < wal.length; from++) {
                 byte[] holed = wal.clone();
                 Arrays.fill(holed, from, Math.min(wal.length, from + length), (byte) '\n');
-                StorageRig recovered = rig.restartWith(files, WAL, holed).opened();
+                StorageRig recovered = rig.restartWith(files, WAL, holed).assertOpened();
                 boolean harmless = Arrays.equals(holed, wal);
                 assertThat(recovered.notices)
                         .as("notices with %d bytes missing at %d", length, from)
@@ -239,7 +243,7 @@ class TornTailTest {
         Map<String, byte[]> files = threeBatches();
         byte[] wal = files.get(WAL);
         Arrays.fill(wal, offsetOfLastBatch(wal), wal.length, (byte) '\n');
-        StorageRig recovered = rig.restartWith(files, WAL, wal).opened();
+        StorageRig recovered = rig.restartWith(files, WAL, wal).assertOpened();
         assertThat(recovered.notices).isEmpty();
         assertThat(recovered.engine.lastCommit()).isEqualTo(2);
         assertSound(recovered);
@@ -254,19 +258,19 @@ class TornTailTest {
             byte[] wal = files.get(WAL);
             assertThat(wal.length).isGreaterThan(written + 1);
             Arrays.fill(wal, 0, written, fill);
-            StorageException refusal = rig.restartWith(files, WAL, wal).refused();
+            StorageException refusal = rig.restartWith(files, WAL, wal).assertOpenRefused();
             assertThat(refusal.kind()).isEqualTo(Kind.CORRUPT);
             assertThat(refusal)
                     .hasMessageContaining(WAL + " is corrupt at byte 0")
                     .hasMessageContaining("This is not a torn write: the header had already been fsynced");
 
-            StorageRig salvaged = StorageRig.start(FaultyDisk.holding(files), StorageRig.salvaging(), rig.journal)
-                    .opened();
+            StorageRig salvaged = StorageRig.start(FaultyDisk.withFiles(files), StorageRig.salvaging(), rig.journal)
+                    .assertOpened();
             assertThat(salvaged.notices)
                     .singleElement()
                     .asString()
                     .contains("Salvage skipped 1 corrupt region: " + WAL);
-            assertSound(rig.restart(salvaged.disk.afterKill()).opened());
+            assertSound(rig.restart(salvaged.disk.afterKill()).assertOpened());
         }
     }
 
@@ -276,7 +280,7 @@ class TornTailTest {
         byte[] wal = files.get(WAL);
         int second = new String(wal, UTF_8).indexOf('\n', new String(wal, UTF_8).indexOf("{\"commit\":1,")) + 1;
         Arrays.fill(wal, second, offsetOfLastBatch(wal), (byte) '\n');
-        StorageException refusal = rig.restartWith(files, WAL, wal).refused();
+        StorageException refusal = rig.restartWith(files, WAL, wal).assertOpenRefused();
         assertThat(refusal.kind()).isEqualTo(Kind.CORRUPT);
         assertThat(refusal).hasMessageContaining("at byte " + second).hasMessageContaining("data is missing up to");
     }
@@ -285,7 +289,7 @@ class TornTailTest {
     void damage_in_a_segment_that_has_a_successor_is_refused_at_every_byte() {
         StorageSettings small = StorageRig.with(FsyncPolicy.ALWAYS, 300, 0, false);
         FaultyDisk segments = new FaultyDisk();
-        StorageRig writer = StorageRig.start(segments, small, new Journal()).opened();
+        StorageRig writer = StorageRig.start(segments, small, new Journal()).assertOpened();
         for (int i = 0; i < 4; i++) {
             writer.put("k" + i, "v");
         }
@@ -297,10 +301,14 @@ class TornTailTest {
             flipped[at] ^= 1;
             Map<String, byte[]> changed = new TreeMap<>(files);
             changed.put("wal-1.ndjson", flipped);
-            assertThat(writer.restart(FaultyDisk.holding(changed)).refused().kind())
+            assertThat(writer.restart(FaultyDisk.withFiles(changed))
+                            .assertOpenRefused()
+                            .kind())
                     .isEqualTo(Kind.CORRUPT);
             changed.put("wal-1.ndjson", Arrays.copyOf(first, at));
-            assertThat(writer.restart(FaultyDisk.holding(changed)).refused().kind())
+            assertThat(writer.restart(FaultyDisk.withFiles(changed))
+                            .assertOpenRefused()
+                            .kind())
                     .isEqualTo(Kind.CORRUPT);
         }
     }
@@ -309,7 +317,7 @@ class TornTailTest {
     void a_missing_segment_is_refused_and_a_half_created_last_one_is_not() {
         StorageSettings small = StorageRig.with(FsyncPolicy.ALWAYS, 300, 0, false);
         FaultyDisk segments = new FaultyDisk();
-        StorageRig writer = StorageRig.start(segments, small, new Journal()).opened();
+        StorageRig writer = StorageRig.start(segments, small, new Journal()).assertOpened();
         for (int i = 0; i < 6; i++) {
             writer.put("k" + i, "v");
         }
@@ -319,7 +327,7 @@ class TornTailTest {
             Map<String, byte[]> changed = new TreeMap<>(files);
             changed.remove(missing);
             StorageException refusal =
-                    writer.restart(FaultyDisk.holding(changed)).refused();
+                    writer.restart(FaultyDisk.withFiles(changed)).assertOpenRefused();
             assertThat(refusal.kind()).isEqualTo(Kind.CORRUPT);
             assertThat(refusal).hasMessageContaining(missing);
         }
@@ -329,7 +337,7 @@ class TornTailTest {
         for (int length = 0; length <= header.length; length++) {
             Map<String, byte[]> changed = new TreeMap<>(files);
             changed.put(next, Arrays.copyOf(header, length));
-            StorageRig recovered = writer.restart(FaultyDisk.holding(changed)).opened();
+            StorageRig recovered = writer.restart(FaultyDisk.withFiles(changed)).assertOpened();
             recovered.journal.checkAgainst(recovered.engine);
             assertThat(recovered.notices)
                     .singleElement()
@@ -344,15 +352,15 @@ class TornTailTest {
         for (int i = 0; i < 6; i++) {
             rig.append("together" + i, "x".repeat(150) + i);
         }
-        rig.settle();
+        rig.runUntilIdle();
         Map<String, byte[]> files = new TreeMap<>(disk.files());
         byte[] wal = files.get(WAL);
         wal[new String(wal, UTF_8).indexOf("together2")] ^= 1;
         Seeds.forEach(200, (random, i) -> {
-            FaultyDisk torn = FaultyDisk.holding(files);
+            FaultyDisk torn = FaultyDisk.withFiles(files);
             torn.losePowerAt(i % 12);
             rig.restart(torn);
-            StorageRig recovered = rig.restart(torn.afterPowerLoss(random)).opened();
+            StorageRig recovered = rig.restart(torn.afterPowerLoss(random)).assertOpened();
             assertThat(recovered.engine.store().size()).isEqualTo(2);
             assertSound(recovered);
         });

@@ -141,11 +141,12 @@ class StatusTallyTest {
 
     @Test
     void silent_newcomer_may_know_of_a_switch_that_a_lost_disk_has_elected() {
-        Topology moving = Topologies.moving(Topologies.applied(Topologies.founded("a"), "bc"), "abc");
+        Topology moving = Topologies.moving(Topologies.withApplicants(Topologies.founded("a"), "bc"), "abc");
         StatusTally tally = tally("a", 0, whole("a", VoterLists.NONE), whole("b", VoterLists.NONE));
 
         assertThat(tally.mayKnowOfSwitch(moving.layout())).containsExactly("c");
-        assertThat(tally.mayKnowOfSwitch(Topologies.calledOff(moving).layout())).isEmpty();
+        assertThat(tally.mayKnowOfSwitch(Topologies.withMoveCancelled(moving).layout()))
+                .isEmpty();
     }
 
     @Test

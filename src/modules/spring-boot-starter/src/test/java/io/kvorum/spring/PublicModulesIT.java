@@ -28,7 +28,7 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Applications that were built with the released client, embedded node and starter work with today's. Only this module has all three
- * jars on its class path. The lists follow the rules of the server's {@code PublicList}, which this module cannot see.
+ * jars on its class path. The lists follow the rules of the server's {@code ApiBaseline}, which this module cannot see.
  */
 class PublicModulesIT {
     private static final Path LISTS = Path.of("../../test/resources/public");

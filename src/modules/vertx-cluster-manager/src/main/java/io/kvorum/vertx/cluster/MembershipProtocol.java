@@ -242,7 +242,7 @@ final class MembershipProtocol {
         } else if (value != null && !key.equals(Heartbeat.PREFIX + id)) {
             RemoteMember peer = peers.get(key.substring(Heartbeat.PREFIX.length()));
             if (peer != null) {
-                hasSeenLife |= peer.accept(Heartbeat.fromJson(value));
+                hasSeenLife |= peer.onHeartbeat(Heartbeat.fromJson(value));
                 enter();
             } else if (list.members().contains(id)) {
                 // A newcomer is waiting for a sign of life.
@@ -255,7 +255,7 @@ final class MembershipProtocol {
         return store.getLinearizable(MemberList.KEY).compose(read -> {
             accept(MemberList.fromJson(read.value()), read.etag());
             return Future.join(peers.values().stream()
-                            .map(peer -> peer.read().onSuccess(hasChanged -> hasSeenLife |= hasChanged))
+                            .map(peer -> peer.readHeartbeat().onSuccess(hasChanged -> hasSeenLife |= hasChanged))
                             .toList())
                     .<Void>mapEmpty()
                     .otherwiseEmpty()
@@ -275,7 +275,7 @@ final class MembershipProtocol {
         }
         for (String member : List.copyOf(peers.keySet())) {
             if (!next.members().contains(member)) {
-                peers.remove(member).left();
+                peers.remove(member).markLeft();
                 detector.forget(member);
             }
         }

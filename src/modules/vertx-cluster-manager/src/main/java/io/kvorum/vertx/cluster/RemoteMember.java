@@ -20,7 +20,7 @@ final class RemoteMember {
      * The limit on concurrent fetches from one member. A new member fetches from all others at once, and without a
      * limit its requests would time out in the queue.
      */
-    private static final int SEGMENTS_AT_ONCE = 16;
+    private static final int MAX_CONCURRENT_FETCHES = 16;
 
     private final String id;
     private final SharedStore store;
@@ -61,11 +61,11 @@ final class RemoteMember {
         return isReadable;
     }
 
-    /** Reads the member's heartbeat from the store, passes it to {@link #accept}, and yields that method's result. */
-    Future<Boolean> read() {
+    /** Reads the member's heartbeat from the store, passes it to {@link #onHeartbeat}, and yields that method's result. */
+    Future<Boolean> readHeartbeat() {
         return store.get(Heartbeat.PREFIX + id)
                 .andThen(read -> isReadable = read.succeeded())
-                .map(read -> accept(Heartbeat.fromJson(read.value())));
+                .map(read -> onHeartbeat(Heartbeat.fromJson(read.value())));
     }
 
     /**
@@ -74,7 +74,7 @@ final class RemoteMember {
      * @return whether the heartbeat has advanced. The first one seen does not count, because a dead member may have
      *     left it behind
      */
-    boolean accept(Heartbeat seen) {
+    boolean onHeartbeat(Heartbeat seen) {
         Heartbeat before = heartbeat;
         if (seen.sequence() > before.sequence() && !hasLeft) {
             heartbeat = seen;
@@ -89,7 +89,7 @@ final class RemoteMember {
     }
 
     /** Takes the member's subscriptions out of the index. */
-    void left() {
+    void markLeft() {
         List.copyOf(segments.keySet()).forEach(number -> replace(number, Segment.EMPTY));
         hasLeft = true;
     }
@@ -110,11 +110,12 @@ final class RemoteMember {
         if (numbers.isEmpty() || hasLeft) {
             return Future.succeededFuture();
         }
-        int now = Math.min(SEGMENTS_AT_ONCE, numbers.size());
+        int batchSize = Math.min(MAX_CONCURRENT_FETCHES, numbers.size());
         // A segment that cannot be read is retried at the next heartbeat, and must not block those after it.
-        return Future.join(
-                        numbers.subList(0, now).stream().map(this::fetchSegment).toList())
-                .transform(fetched -> fetchAll(numbers.subList(now, numbers.size())));
+        return Future.join(numbers.subList(0, batchSize).stream()
+                        .map(this::fetchSegment)
+                        .toList())
+                .transform(fetched -> fetchAll(numbers.subList(batchSize, numbers.size())));
     }
 
     private Future<?> fetchSegment(int number) {
@@ -130,14 +131,14 @@ final class RemoteMember {
     private void replace(int number, Segment after) {
         Segment before = segment(number);
         segments.put(number, after);
-        for (Subscription one : before.subscriptions()) {
-            if (!after.subscriptions().contains(one)) {
-                index.remove(one.address(), new RegistrationInfo(id, one.seq(), false));
+        for (Subscription subscription : before.subscriptions()) {
+            if (!after.subscriptions().contains(subscription)) {
+                index.remove(subscription.address(), new RegistrationInfo(id, subscription.seq(), false));
             }
         }
-        for (Subscription one : after.subscriptions()) {
-            if (!before.subscriptions().contains(one)) {
-                index.add(one.address(), new RegistrationInfo(id, one.seq(), false));
+        for (Subscription subscription : after.subscriptions()) {
+            if (!before.subscriptions().contains(subscription)) {
+                index.add(subscription.address(), new RegistrationInfo(id, subscription.seq(), false));
             }
         }
     }

@@ -14,51 +14,52 @@ import java.io.IOException;
 import java.util.function.Consumer;
 
 /** Writes keys from a file to a cluster and reports the outcome, for both import and restore. */
-public final class Writing {
-    private Writing() {}
+public final class KeyImport {
+    private KeyImport() {}
 
     /** Formats a count, such as "1 key" or "5 keys". */
-    public static String keys(long count) {
+    public static String formatKeyCount(long count) {
         return count == 1 ? "1 key" : count + " keys";
     }
 
     /** Formats the prefix as a phrase that follows "keys" in a message; empty if there is no prefix. */
-    static String under(String prefix) {
+    static String formatPrefix(String prefix) {
         return prefix.isEmpty() ? "" : " with the prefix \"" + prefix + "\"";
     }
 
     /** Summarizes how many keys a run wrote and skipped. */
-    static String outcome(ImportRun run, String prefix) {
-        return keys(run.keys())
-                + under(prefix)
+    static String summary(ImportRun run, String prefix) {
+        return formatKeyCount(run.keys())
+                + formatPrefix(prefix)
                 + (run.existing() == 0 ? "" : ", kept " + run.existing() + " already in the cluster")
-                + (run.expired() == 0 ? "" : ", skipped " + expired(run.expired()));
+                + (run.expired() == 0 ? "" : ", skipped " + formatExpiredCount(run.expired()));
     }
 
     /** Summarizes what a restore would do, given the counts of its dry run. */
-    static String forecast(ImportRun run, String prefix, boolean missingOnly) {
+    static String dryRunSummary(ImportRun run, String prefix, boolean missingOnly) {
         String existing = missingOnly
                 ? ", keep " + run.existing() + " already in the cluster"
                 : " (overwriting " + run.existing() + " already in the cluster)";
-        return "would restore " + keys(run.keys() + (missingOnly ? 0 : run.existing()))
-                + under(prefix)
+        return "would restore " + formatKeyCount(run.keys() + (missingOnly ? 0 : run.existing()))
+                + formatPrefix(prefix)
                 + (run.existing() == 0 ? "" : existing)
-                + (run.expired() == 0 ? "" : " and skip " + expired(run.expired()));
+                + (run.expired() == 0 ? "" : " and skip " + formatExpiredCount(run.expired()));
     }
 
-    private static String expired(long count) {
+    private static String formatExpiredCount(long count) {
         return count + (count == 1 ? " expired key" : " expired keys");
     }
 
     /**
      * Writes all keys.
      *
-     * @param goOn a sentence that tells the user what to do after an interruption
+     * @param resumeHint a sentence that tells the user what to do after an interruption
      * @return the finished run, with its counts
      */
-    static ImportRun write(ClusterCalls cluster, Console console, Input input, Items items, Mode mode, String goOn)
+    static ImportRun write(
+            ClusterCalls cluster, Console console, Input input, Items items, Mode mode, String resumeHint)
             throws IOException {
-        return write(cluster, console, input, items, mode, goOn, false);
+        return write(cluster, console, input, items, mode, resumeHint, false);
     }
 
     /**
@@ -67,9 +68,15 @@ public final class Writing {
      * @param listsKeys whether to print each key that is looked up, and whether it exists
      */
     static ImportRun write(
-            ClusterCalls cluster, Console console, Input input, Items items, Mode mode, String goOn, boolean listsKeys)
+            ClusterCalls cluster,
+            Console console,
+            Input input,
+            Items items,
+            Mode mode,
+            String resumeHint,
+            boolean listsKeys)
             throws IOException {
-        try (Progress progress = new Progress(console, keys -> input.part(), goOn)) {
+        try (Progress progress = new Progress(console, keys -> input.part(), resumeHint)) {
             ImportRun.Lookups lookups = listsKeys
                     ? (key, exists) -> progress.println((exists ? "exists   " : "missing  ") + KeySpelling.of(key))
                     : ImportRun.Lookups.IGNORED;
@@ -86,7 +93,8 @@ public final class Writing {
      */
     static void warnOfMissingSiblings(ImportRun run, Consumer<String> warn, String remedy) {
         if (run.incomplete() > 0) {
-            warn.accept("kept " + keys(run.incomplete()) + " with only some of the file's siblings (concurrent values)."
+            warn.accept("kept " + formatKeyCount(run.incomplete())
+                    + " with only some of the file's siblings (concurrent values)."
                     + " If an earlier restore was interrupted, " + remedy + " to write the others");
         }
     }
@@ -99,8 +107,8 @@ public final class Writing {
             throw new CliException(
                     Exit.ERROR,
                     "not_taken",
-                    (mode == Mode.DRY_RUN ? "Nothing was written" : "Wrote " + outcome(run, ""))
-                            + ". See the errors above for the " + keys(run.refused()) + " that failed");
+                    (mode == Mode.DRY_RUN ? "Nothing was written" : "Wrote " + summary(run, ""))
+                            + ". See the errors above for the " + formatKeyCount(run.refused()) + " that failed");
         }
     }
 }

@@ -7,14 +7,14 @@ import io.kvorum.replication.members.LevelMonitor;
 import io.vertx.core.Future;
 
 /** A stub that neither stores nor publishes levels, for tests that do not depend on them. */
-public final class ForgottenLevels implements LevelMonitor.Ports {
+public final class NoOpLevelPorts implements LevelMonitor.Ports {
     /** Returns a monitor for a node that supports only level 1. */
-    public static LevelMonitor watch(String node, Topology topology) {
-        return new LevelMonitor(topology, first(node), new ForgottenLevels());
+    public static LevelMonitor monitor(String node, Topology topology) {
+        return new LevelMonitor(topology, levelOne(node), new NoOpLevelPorts());
     }
 
     /** Returns the levels of a node that supports only level 1. */
-    public static Levels first(String node) {
+    public static Levels levelOne(String node) {
         return Levels.of(node, new SpokenLevels(1, 1, 1, 1));
     }
 

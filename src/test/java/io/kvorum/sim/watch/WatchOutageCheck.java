@@ -5,8 +5,8 @@ import io.kvorum.check.Violation.Promise;
 import io.kvorum.request.WatchRequest;
 import io.kvorum.sim.cluster.SimCluster;
 import io.kvorum.sim.cluster.SimNode;
-import io.kvorum.sim.watch.WatchedWrites.How;
 import io.kvorum.sim.watch.WatchedWrites.Write;
+import io.kvorum.sim.watch.WatchedWrites.WriteSpec;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
  * cluster. One follower connects before the outage and one during it, and both must receive every write without
  * interruption.
  */
-final class LastingOutage {
+final class WatchOutageCheck {
     private static final long SECOND = 1_000_000_000L;
     /** Long enough for the survivors to detect that they are isolated, and for a periodic mark. */
     private static final long OUTAGE_NANOS = 5 * SECOND;
@@ -30,7 +30,7 @@ final class LastingOutage {
     private final String key;
     private final List<SimFollower> followers = new ArrayList<>();
 
-    LastingOutage(SimCluster cluster, WatchedWrites writes, Random random) {
+    WatchOutageCheck(SimCluster cluster, WatchedWrites writes, Random random) {
         this.cluster = cluster;
         this.writes = writes;
         this.random = random;
@@ -38,7 +38,7 @@ final class LastingOutage {
     }
 
     /** Runs the check, and leaves the killed members down. */
-    void judge(List<SimNode> members, How how) {
+    void run(List<SimNode> members, WriteSpec spec) {
         SimNode serving = members.get(random.nextInt(members.size()));
         List<SimNode> replicas = cluster.replicas(serving.process().topology(), key);
         List<SimNode> others = new ArrayList<>(members);
@@ -53,12 +53,14 @@ final class LastingOutage {
         others.subList(0, deaths).forEach(this::kill);
         cluster.coverage()
                 .count(2 * deaths >= members.size() ? "key followed by a minority" : "key followed beside the dead");
-        write(replicas.get(0), how);
-        cluster.time().run(OUTAGE_NANOS);
+        write(replicas.get(0), spec);
+        cluster.time().advance(OUTAGE_NANOS);
         follow(replicas.get(random.nextInt(replicas.size())));
-        write(replicas.get(0), how);
+        write(replicas.get(0), spec);
         for (SimFollower follower : followers) {
-            require(follower.isConnected() && follower.lastFailure().isEmpty(), "was told " + follower.lastFailure().orElse(null));
+            check(
+                    follower.isConnected() && follower.lastFailure().isEmpty(),
+                    "was told " + follower.lastFailure().orElse(null));
         }
     }
 
@@ -69,7 +71,7 @@ final class LastingOutage {
         } else {
             node.losePower();
         }
-        node.leaveDown();
+        node.disableAutoRestart();
     }
 
     private void follow(SimNode at) {
@@ -80,27 +82,27 @@ final class LastingOutage {
         await(() -> follower.syncedNanos() >= 0, "is not synced at " + at.id());
     }
 
-    private void write(SimNode at, How how) {
-        Write write = writes.begin(at, key, how);
+    private void write(SimNode at, WriteSpec spec) {
+        Write write = writes.start(at, key, spec);
         await(
                 () -> write.state != null
                         && followers.stream()
-                                .allMatch(
-                                        follower -> follower.mirror().shown(key).equals(Set.of(write.number))),
+                                .allMatch(follower ->
+                                        follower.mirror().writeNumbers(key).equals(Set.of(write.number))),
                 "has not heard " + write);
     }
 
     /**
      * Waits for less than the interval between two marks, so that a periodic mark cannot hide a missing notification.
      */
-    private void await(BooleanSupplier condition, String otherwise) {
-        require(cluster.time().runUntil(condition, SECOND), otherwise);
+    private void await(BooleanSupplier condition, String violation) {
+        check(cluster.time().runUntil(condition, SECOND), violation);
     }
 
-    private void require(boolean kept, String found) {
+    private void check(boolean condition, String violation) {
         cluster.history().verify();
-        if (!kept) {
-            throw new Violation(Promise.FOLLOWING_NEEDS_ONLY_REPLICAS, "A follower of " + key + " " + found);
+        if (!condition) {
+            throw new Violation(Promise.FOLLOWING_NEEDS_ONLY_REPLICAS, "A follower of " + key + " " + violation);
         }
     }
 }

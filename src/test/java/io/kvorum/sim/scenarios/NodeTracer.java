@@ -18,16 +18,17 @@ import java.util.Set;
  * Implements the scenario command {@code follow}. It adds one node's internal events to the transcript: the incarnation that each peer
  * remembers of it, its storage requests, and which reads it serves. Consecutive identical lines on a subject are omitted.
  */
-final class FollowedNode {
+final class NodeTracer {
     private final SimNode node;
     /** The calls to show, identified by the first word of their {@link MessageText} description. */
     private final Set<String> kinds;
+
     private final Transcript transcript;
     /** The latest line on each subject. */
     private final Map<String, String> lastLines = new HashMap<>();
 
     /** Creates a tracer, which takes effect once it is passed to {@link SteppedNetwork#follow}. */
-    FollowedNode(SimNode node, Set<String> kinds, Transcript transcript) {
+    NodeTracer(SimNode node, Set<String> kinds, Transcript transcript) {
         this.node = node;
         this.kinds = kinds;
         this.transcript = transcript;
@@ -38,7 +39,7 @@ final class FollowedNode {
     }
 
     /** Records which incarnation of this node a peer remembers, the first time that peer reports it. */
-    void heard(String from, String to, String knowsOrNull) {
+    void onKnowsHeader(String from, String to, String knowsOrNull) {
         if (kinds.contains("Remembers") && node.id().equals(to) && !to.equals(from)) {
             String text = knowsOrNull == null ? "nothing" : ofIncarnation(Incarnation.parse(knowsOrNull));
             if (lastLines.putIfAbsent(from, text) == null) {
@@ -47,29 +48,30 @@ final class FollowedNode {
         }
     }
 
-    void asked(SimNode sender, BusMessage<?> message) {
+    void onBusMessage(SimNode sender, BusMessage<?> message) {
         if (!sender.equals(node)) {
             return;
         }
         if (message instanceof StorageMessages.SaveFile file) {
-            note(file.name(), "saves " + file.name() + ofContent(file));
+            outputIfChanged(file.name(), "saves " + file.name() + ofContent(file));
         } else if (message instanceof StorageMessages.RenewActor) {
-            note("actor", "takes a new actor");
+            outputIfChanged("actor", "takes a new actor");
         } else if (message instanceof StorageMessages.SetAside aside) {
-            note("records", "sets aside " + MessageText.join(aside.records(), Record::key));
+            outputIfChanged("records", "sets aside " + MessageText.join(aside.records(), Record::key));
         } else if (message instanceof StorageMessages.Remove remove) {
-            note("records", "removes " + remove.key());
+            outputIfChanged("records", "removes " + remove.key());
         }
     }
 
     /** Records which reads the node serves, if that has changed. */
     void observe() {
         if (node.isRunning() && node.process().coordinator() != null) {
-            note("reads", ofGate(node.process().coordinator().members().readGate()));
+            outputIfChanged(
+                    "reads", ofGate(node.process().coordinator().members().readGate()));
         }
     }
 
-    private void note(String subject, String text) {
+    private void outputIfChanged(String subject, String text) {
         if (!text.equals(lastLines.put(subject, text))) {
             transcript.output(node.id() + " " + text);
         }

@@ -8,12 +8,12 @@ import io.kvorum.cluster.Move;
 import io.kvorum.cluster.Topology;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.sim.cluster.MoveHistory;
-import io.kvorum.sim.cluster.MoveHistory.Moment;
+import io.kvorum.sim.cluster.MoveHistory.Phase;
 import io.kvorum.sim.cluster.SimCluster;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.faults.Fault;
-import io.kvorum.sim.faults.FaultPlayer;
-import io.kvorum.sim.moves.MoveScenario.Aimed;
+import io.kvorum.sim.faults.FaultInjector;
+import io.kvorum.sim.moves.MoveScenario.PlannedDisruption;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -24,23 +24,24 @@ import java.util.Random;
  * Injects the disruptions that a {@link MoveScenario} has planned, each when a move reaches the phase that triggers it.
  * It never destroys more disks or removes more members than the quorums tolerate.
  */
-final class MoveBlows {
+final class MoveNemesis {
     private static final List<Long> LATENCY_NANOS = List.of(0L, 0L, 0L, 2_000_000L, 2_000_000L, 30_000_000L);
-    private static final int LONGEST_MILLIS = 5_000;
+    private static final int MAX_FAULT_MILLIS = 5_000;
     private static final int REBOOT_MILLIS = 65_000;
     /** The time that members need to detect that a peer is down. */
-    private static final long NOTICED_NANOS = 1_100_000_000L;
+    private static final long DETECTION_NANOS = 1_100_000_000L;
 
     private final SimCluster cluster;
     private final MoveHistory moves;
     private final MoveOperator operator;
-    private final FaultPlayer player;
+    private final FaultInjector injector;
     private final Random random;
     /** Whether a single reboot is the run's only disruption, so that nothing else can abort a move. */
     private final boolean hasOnlyOneReboot;
-    private final List<Aimed> waiting = new ArrayList<>();
+
+    private final List<PlannedDisruption> armed = new ArrayList<>();
     /** How often each phase has occurred since the disruptions were armed. */
-    private final Map<Moment, Integer> passed = new EnumMap<>(Moment.class);
+    private final Map<Phase, Integer> occurrences = new EnumMap<>(Phase.class);
     /** The number of disks wiped and members removed since the cluster last recovered fully. */
     private int losses;
 
@@ -49,14 +50,14 @@ final class MoveBlows {
     /** Whether {@code cluster confirm} was sent since the cluster last recovered fully. */
     private boolean isConfirming;
     /** Set by the final healing. Disruptions that are still scheduled then do nothing. */
-    private boolean over;
+    private boolean isStopped;
 
-    MoveBlows(SimCluster cluster, MoveScenario scenario, MoveOperator operator, Random random) {
+    MoveNemesis(SimCluster cluster, MoveScenario scenario, MoveOperator operator, Random random) {
         this.hasOnlyOneReboot = scenario.hasOnlyOneReboot();
         this.cluster = cluster;
         this.moves = cluster.moves();
         this.operator = operator;
-        this.player = new FaultPlayer(cluster, false);
+        this.injector = new FaultInjector(cluster, false);
         this.random = random;
     }
 
@@ -64,30 +65,30 @@ final class MoveBlows {
      * In half of all runs, gives each link a random latency, so that some nodes learn of each phase of a move well
      * after the others. This does not count as a fault.
      */
-    void spreadLatencies() {
+    void randomizeLatencies() {
         if (random.nextBoolean()) {
             return;
         }
         for (SimNode from : cluster.nodes()) {
             for (SimNode to : cluster.nodes()) {
-                cluster.network().link(from.id(), to.id()).extraNanos =
+                cluster.network().link(from.id(), to.id()).maxExtraDelayNanos =
                         LATENCY_NANOS.get(random.nextInt(LATENCY_NANOS.size()));
             }
         }
     }
 
     /** Arms these disruptions in place of the previous ones. */
-    void aim(List<Aimed> blows) {
-        waiting.clear();
-        waiting.addAll(blows);
-        passed.clear();
+    void arm(List<PlannedDisruption> disruptions) {
+        armed.clear();
+        armed.addAll(disruptions);
+        occurrences.clear();
     }
 
     /** Records that all members have their keys and can vote again, which allows further losses. */
-    void recovered() {
+    void onRecovered() {
         losses = 0;
         isConfirming = false;
-        cluster.lostVotes().restored();
+        cluster.lostVotes().recordRecovery();
     }
 
     /**
@@ -95,43 +96,43 @@ final class MoveBlows {
      *
      * @param firstOrNull the node that reached the phase first, which is the preferred victim
      */
-    void reached(Moment moment, SimNode firstOrNull) {
-        int before = passed.merge(moment, 1, Integer::sum) - 1;
-        for (Aimed aimed : waiting) {
-            if (aimed.moment() == moment && aimed.skipped() == before) {
-                SimNode victim = firstOrNull != null && random.nextBoolean() ? firstOrNull : anyNode();
-                cluster.time().after(aimed.delayNanos(), () -> strike(aimed, victim));
+    void onPhase(Phase phase, SimNode firstOrNull) {
+        int before = occurrences.merge(phase, 1, Integer::sum) - 1;
+        for (PlannedDisruption planned : armed) {
+            if (planned.phase() == phase && planned.skipped() == before) {
+                SimNode victim = firstOrNull != null && random.nextBoolean() ? firstOrNull : randomNode();
+                cluster.time().schedule(planned.delayNanos(), () -> disrupt(planned, victim));
             }
         }
     }
 
-    void mendAll() {
-        over = true;
-        player.mendAll();
+    void healAll() {
+        isStopped = true;
+        injector.healAll();
         // Healing skips spare nodes with an empty disk, because they look as if they had never started.
         cluster.nodes().stream().filter(SimNode::wasStarted).forEach(SimNode::start);
     }
 
-    private SimNode anyNode() {
+    private SimNode randomNode() {
         List<String> ids = moves.newest().nodeIds();
         return cluster.node(ids.get(random.nextInt(ids.size())));
     }
 
-    private void strike(Aimed aimed, SimNode victim) {
-        if (over) {
+    private void disrupt(PlannedDisruption planned, SimNode victim) {
+        if (isStopped) {
             return;
         }
-        cluster.log(() -> "strikes " + victim.id() + ": " + aimed);
-        switch (aimed.blow()) {
-            case FAULT -> play(aimed.fault(), victim, anyMillis());
+        cluster.log(() -> "strikes " + victim.id() + ": " + planned);
+        switch (planned.disruption()) {
+            case FAULT -> inject(planned.fault(), victim, randomDurationMillis());
             case CANCEL -> operator.cancel();
             case LOST_DISK -> loseDisk(victim);
             case LOST_ZONE -> loseZone(victim);
             case LEAVE -> leave(victim);
             case JOIN -> operator.startEmpty(1);
-            case JOIN_DURING_OUTAGE -> joinWithout(victim);
+            case JOIN_DURING_OUTAGE -> joinDuringOutageOf(victim);
             case CONFIRM -> confirm(victim);
-            case REBOOT -> reboot(aimed.fault(), victim);
+            case REBOOT -> reboot(planned.fault(), victim);
         }
     }
 
@@ -139,32 +140,32 @@ final class MoveBlows {
      * Takes the given node or a joining one down for over a minute. If nothing else disrupts the run, checks that the
      * move waits for it.
      */
-    private void reboot(Fault.Kind kind, SimNode otherwise) {
+    private void reboot(Fault.Kind kind, SimNode fallback) {
         Move move = moves.newest().layout().next();
         SimNode victim = move == null || move.joining().isEmpty() || random.nextBoolean()
-                ? otherwise
+                ? fallback
                 : cluster.node(move.joining().get(0).id());
         long millis = (long) REBOOT_MILLIS + random.nextInt(REBOOT_MILLIS);
-        long calledOff = cluster.coverage().times("move called off");
-        boolean mustWait = hasOnlyOneReboot && move != null && servesWithoutOne(move);
+        long abortsBefore = cluster.coverage().times("move called off");
+        boolean mustWait = hasOnlyOneReboot && move != null && toleratesOneFailure(move);
         rebooting++;
-        play(kind, victim, millis);
-        cluster.time().after(millis * 1_000_000, () -> {
+        inject(kind, victim, millis);
+        cluster.time().schedule(millis * 1_000_000, () -> {
             rebooting--;
             ElectedLayout layout = moves.newest().layout();
             boolean isRunning = move != null && move.equals(layout.next());
             countIf(isRunning, "move waited through a reboot");
             if (mustWait
-                    && (cluster.coverage().times("move called off") > calledOff
+                    && (cluster.coverage().times("move called off") > abortsBefore
                             || (isRunning && !layout.absent().isEmpty()))) {
-                cluster.broken(new Violation(
+                cluster.reportViolation(new Violation(
                         Promise.MOVES_END_ONCE, "The move did not wait for the reboot of " + victim.id()));
             }
         });
     }
 
     /** Whether the move's target layout keeps all its quorums while any one node is down. */
-    private boolean servesWithoutOne(Move move) {
+    private boolean toleratesOneFailure(Move move) {
         List<QuorumSpec> quorums = moves.quorums();
         QuorumSpec next = quorums.get(quorums.size() - 1);
         return Math.min(next.n(), move.members().size()) > Math.max(next.majority(), Math.max(next.w(), next.r()));
@@ -178,45 +179,50 @@ final class MoveBlows {
      * Runs {@code cluster confirm}. Each voter then copies from all the others, so no node may be lost until they have
      * finished.
      */
-    private void confirm(SimNode asked) {
+    private void confirm(SimNode node) {
         isConfirming = true;
-        operator.ask(asked, new CoordinatorMessages.Confirm(), done -> countIf(done, "members confirmed"));
+        operator.send(node, new CoordinatorMessages.Confirm(), done -> countIf(done, "members confirmed"));
     }
 
     /** Returns a random duration, biased towards short ones. */
-    private long anyMillis() {
-        return 100 + (long) (Math.pow(random.nextDouble(), 2) * LONGEST_MILLIS);
+    private long randomDurationMillis() {
+        return 100 + (long) (Math.pow(random.nextDouble(), 2) * MAX_FAULT_MILLIS);
     }
 
-    private void play(Fault.Kind kind, SimNode victim, long forMillis) {
+    private void inject(Fault.Kind kind, SimNode victim, long durationMillis) {
         List<SimNode> nodes = cluster.nodes();
         long nowMillis = cluster.time().nowNanos() / 1_000_000;
-        player.begin(new Fault(
-                kind, nowMillis, forMillis, nodes.indexOf(victim), nodes.indexOf(anyNode()), random.nextInt(1_000)));
+        injector.inject(new Fault(
+                kind,
+                nowMillis,
+                durationMillis,
+                nodes.indexOf(victim),
+                nodes.indexOf(randomNode()),
+                random.nextInt(1_000)));
     }
 
-    private void countIf(boolean happened, String what) {
+    private void countIf(boolean happened, String event) {
         if (happened) {
-            cluster.coverage().count(what);
+            cluster.coverage().count(event);
         }
     }
 
     /** Whether every acknowledged write keeps a copy, and every key a majority, without this node. */
-    private boolean canSpare(SimNode node) {
+    private boolean canLose(SimNode node) {
         Topology topology = moves.newest();
         List<QuorumSpec> quorums = moves.quorums();
         return !isConfirming
                 && topology.isNode(node.id())
                 && quorums.stream()
                         .skip(topology.isMember(node.id()) ? 0 : quorums.size() - 1)
-                        .allMatch(spec -> MoveScenario.spareNodes(spec) > losses);
+                        .allMatch(spec -> MoveScenario.tolerableLosses(spec) > losses);
     }
 
     private void loseDisk(SimNode victim) {
-        if (canSpare(victim) && victim.isRunning() && !aloneKnowsItsElection(victim)) {
+        if (canLose(victim) && victim.isRunning() && !isOnlyNodeAwareOfSwitch(victim)) {
             losses++;
-            operator.nameMemberToJoin(victim);
-            play(Fault.Kind.EMPTY_DISK, victim, anyMillis());
+            operator.configureJoin(victim);
+            inject(Fault.Kind.EMPTY_DISK, victim, randomDurationMillis());
         }
     }
 
@@ -224,7 +230,7 @@ final class MoveBlows {
      * Whether the cluster grew from a single member, and no other running node knows of the switch yet. Until one does,
      * that member is the only voter and has the only authoritative copy.
      */
-    private boolean aloneKnowsItsElection(SimNode victim) {
+    private boolean isOnlyNodeAwareOfSwitch(SimNode victim) {
         Move last = moves.newest().layout().last();
         return last != null
                 && last.members().size()
@@ -237,17 +243,17 @@ final class MoveBlows {
                                 last.equals(node.process().topology().layout().last()));
     }
 
-    private void joinWithout(SimNode victim) {
-        play(Fault.Kind.KILL, victim, NOTICED_NANOS / 1_000_000 + anyMillis());
-        cluster.time().after(random.nextLong(NOTICED_NANOS), () -> operator.startEmpty(over ? 0 : 1));
+    private void joinDuringOutageOf(SimNode victim) {
+        inject(Fault.Kind.KILL, victim, DETECTION_NANOS / 1_000_000 + randomDurationMillis());
+        cluster.time().schedule(random.nextLong(DETECTION_NANOS), () -> operator.startEmpty(isStopped ? 0 : 1));
     }
 
     private void loseZone(SimNode victim) {
         cluster.coverage().count("zone lost");
-        long millis = anyMillis();
+        long millis = randomDurationMillis();
         List<SimNode> nodes = cluster.nodes();
         for (int i = nodes.indexOf(victim) % MoveScenario.ZONES; i < nodes.size(); i += MoveScenario.ZONES) {
-            play(Fault.Kind.POWER_LOSS, nodes.get(i), millis);
+            inject(Fault.Kind.POWER_LOSS, nodes.get(i), millis);
         }
     }
 
@@ -260,11 +266,11 @@ final class MoveBlows {
                 && (!layout.leadsTo(victim.id())
                         || layout.next().members().size()
                                 > quorums.get(quorums.size() - 1).n());
-        if (canSpare(victim) && leavesEnough) {
+        if (canLose(victim) && leavesEnough) {
             losses++;
-            cluster.askedToGo(victim.id());
-            operator.ask(
-                    operator.anyMember(),
+            cluster.recordLeaveRequest(victim.id());
+            operator.send(
+                    operator.randomMember(),
                     new CoordinatorMessages.Leave(victim.id(), random.nextBoolean()),
                     done -> countIf(done, "node let go"));
         }

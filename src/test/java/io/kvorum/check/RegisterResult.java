@@ -13,12 +13,12 @@ import io.kvorum.version.Sibling;
  * @param timestamp of a write that was done, else null
  * @param byClock whether that write may have gone without a round, so that its timestamp decides its place
  */
-public record Told(Outcome outcome, String value, String etag, HybridTimestamp timestamp, boolean byClock) {
+public record RegisterResult(Outcome outcome, String value, String etag, HybridTimestamp timestamp, boolean byClock) {
     private static final String REPLACED = ETags.of(new Sibling(Dot.NONE, HybridTimestamp.ZERO, null));
 
-    public static final Told ABSENT = read(null, null);
-    public static final Told UNKNOWN = new Told(Outcome.UNKNOWN, null, null, null, false);
-    public static final Told NOTHING = new Told(Outcome.NOTHING, null, null, null, false);
+    public static final RegisterResult ABSENT = read(null, null);
+    public static final RegisterResult UNKNOWN = new RegisterResult(Outcome.UNKNOWN, null, null, null, false);
+    public static final RegisterResult NOTHING = new RegisterResult(Outcome.NOTHING, null, null, null, false);
 
     /** What became of a call. */
     public enum Outcome {
@@ -31,13 +31,13 @@ public record Told(Outcome outcome, String value, String etag, HybridTimestamp t
         NOTHING
     }
 
-    public static Told read(String value, String etag) {
-        return new Told(Outcome.READ, value, etag, null, false);
+    public static RegisterResult read(String value, String etag) {
+        return new RegisterResult(Outcome.READ, value, etag, null, false);
     }
 
     /** The answer to a repeat that was replaced at once does not name the ETag under which readers saw its first attempt. */
-    public static Told written(String etag, HybridTimestamp timestamp, boolean byClock) {
-        return new Told(
+    public static RegisterResult written(String etag, HybridTimestamp timestamp, boolean byClock) {
+        return new RegisterResult(
                 Outcome.WRITTEN,
                 null,
                 etag == null || etag.replace("\"", "").equals(REPLACED) ? null : etag,
@@ -45,13 +45,13 @@ public record Told(Outcome outcome, String value, String etag, HybridTimestamp t
                 byClock);
     }
 
-    public static Told conditionFailed(String standing) {
-        return new Told(Outcome.CONDITION_FAILED, null, standing, null, false);
+    public static RegisterResult conditionFailed(String standing) {
+        return new RegisterResult(Outcome.CONDITION_FAILED, null, standing, null, false);
     }
 
     /** The same answer with a value in it. */
-    public Told showing(String shown) {
-        return new Told(outcome, shown, etag, timestamp, byClock);
+    public RegisterResult showing(String shown) {
+        return new RegisterResult(outcome, shown, etag, timestamp, byClock);
     }
 
     public boolean isWritten() {

@@ -30,11 +30,11 @@ import java.util.Objects;
  * Otherwise no round has had a majority yet, and every later round wins over the retry. A read alone would not
  * suffice: a take could remove the first attempt's value just after the read, with an earlier timestamp.
  */
-final class PlainRepeat {
+final class PlainWriteRetry {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
 
-    PlainRepeat(ReplicationSettings settings, ReplicationPorts ports) {
+    PlainWriteRetry(ReplicationSettings settings, ReplicationPorts ports) {
         this.settings = settings;
         this.ports = ports;
     }
@@ -46,30 +46,30 @@ final class PlainRepeat {
      */
     Future<WriteRequest> prepare(WriteRequest request, Layout asOf) {
         return ports.replicas()
-                .look(request.key(), Long.MAX_VALUE, false, request.deadlineNanos())
-                .compose(look -> {
-                    Versioned own = look.record() == null
+                .lookup(request.key(), Long.MAX_VALUE, false, request.deadlineNanos())
+                .compose(lookup -> {
+                    Versioned local = lookup.record() == null
                             ? Versioned.empty()
-                            : look.record().versioned();
-                    if (own.isReserved()) {
+                            : lookup.record().versioned();
+                    if (local.isReserved()) {
                         throw new KvorumException(
                                 FailureCode.KEY_RESERVED,
                                 "Writes to this key require consensus (Paxos), usually because the key has been used"
                                         + " in a conditional write");
                     }
-                    Window rest = restOfWindow(request, own);
-                    return barRounds(request, rest.from(), asOf.quorum(request.key(), QuorumSpec::majority))
+                    Window rest = restOfWindow(request, local);
+                    return storeBarrier(request, rest.from(), asOf.quorum(request.key(), QuorumSpec::majority))
                             .map(request.withOptions(request.options().with(RequestFields.WINDOW, rest)));
                 });
     }
 
     /** Chooses a timestamp above all that this replica and the client have seen, and starts the window there. */
-    private Window restOfWindow(WriteRequest request, Versioned own) {
+    private Window restOfWindow(WriteRequest request, Versioned local) {
         Window window = request.attempt().window();
         long nowMillis = ports.clock().fastestMillis();
         HybridTimestamp seen = request.context() == null
-                ? own.latest()
-                : own.latest().max(request.context().timestamp());
+                ? local.latest()
+                : local.latest().max(request.context().timestamp());
         HybridTimestamp chosen =
                 seen.max(window.from()).max(HybridTimestamp.ofMillis(nowMillis)).next();
         // The rest of the window must still be a valid window, in case the write is forwarded.
@@ -85,12 +85,12 @@ final class PlainRepeat {
     }
 
     /** Has a majority durably record that it will promise no ballot up to the timestamp. */
-    private Future<Void> barRounds(WriteRequest request, HybridTimestamp timestamp, Quorum majority) {
+    private Future<Void> storeBarrier(WriteRequest request, HybridTimestamp timestamp, Quorum majority) {
         Record barrier = Record.of(request.key(), Versioned.barringRoundsUpTo(timestamp));
         WriteTally tally = new WriteTally(majority);
-        Promise<Void> barred = Promise.promise();
+        Promise<Void> barrierStored = Promise.promise();
         Scheduler.Cancellable deadline = ports.scheduler()
-                .after(ports.millisUntil(request.deadlineNanos()), () -> barred.tryFail(noMajority(tally)));
+                .after(ports.millisUntil(request.deadlineNanos()), () -> barrierStored.tryFail(noMajority(tally)));
         for (String node : majority.nodes()) {
             ports.replicas()
                     .store(node, barrier, ports.nanosIn(settings.peerTimeoutMillis()))
@@ -101,15 +101,15 @@ final class PlainRepeat {
                             tally.failed(node);
                         }
                         if (ReplicaFailures.isReserved(stored.cause())) {
-                            barred.tryFail(stored.cause());
-                        } else if (tally.verdict() == Verdict.MET) {
-                            barred.tryComplete();
+                            barrierStored.tryFail(stored.cause());
+                        } else if (tally.verdict() == Verdict.REACHED) {
+                            barrierStored.tryComplete();
                         } else if (tally.verdict() == Verdict.IMPOSSIBLE) {
-                            barred.tryFail(noMajority(tally));
+                            barrierStored.tryFail(noMajority(tally));
                         }
                     });
         }
-        return barred.future().andThen(ended -> deadline.cancel());
+        return barrierStored.future().andThen(ended -> deadline.cancel());
     }
 
     private static KvorumException noMajority(WriteTally tally) {
@@ -126,7 +126,7 @@ final class PlainRepeat {
      * replicas in its place.
      */
     static boolean isReplacedBy(WriteRequest request, Sibling stored) {
-        Window timestamps = request.timestamps();
+        Window timestamps = request.timestampWindow();
         return timestamps.isExact()
                 && !request.isRewrite()
                 && !(stored.timestamp().equals(timestamps.from()) && Objects.equals(stored.value(), request.value()));
@@ -136,17 +136,18 @@ final class PlainRepeat {
      * The response for the client. A retry that a later write replaced is reported as written and immediately
      * overwritten.
      */
-    WriteAnswer answer(WriteRequest request, WriteAnswer met) {
-        if (met.versioned().isReserved()
-                || !isReplacedBy(request, met.versioned().last())) {
-            return met;
+    WriteAnswer toResponse(WriteRequest request, WriteAnswer acknowledged) {
+        if (acknowledged.versioned().isReserved()
+                || !isReplacedBy(request, acknowledged.versioned().last())) {
+            return acknowledged;
         }
         long nowMillis = ports.clock().wallMillis();
-        HybridTimestamp timestamp = request.timestamps().from();
-        Attributes beside = request.expiry() == null
+        HybridTimestamp timestamp = request.timestampWindow().from();
+        Attributes withExpiry = request.expiry() == null
                 ? request.attributes()
                 : request.expiry().beside(request.attributes(), nowMillis);
-        return WriteAnswer.replacedAtOnce(request.key(), request.value(), beside, timestamp, met.quorumResult())
+        return WriteAnswer.superseded(
+                        request.key(), request.value(), withExpiry, timestamp, acknowledged.quorumResult())
                 .shownAt(nowMillis);
     }
 }

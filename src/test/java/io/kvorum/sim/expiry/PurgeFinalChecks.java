@@ -23,13 +23,13 @@ import java.util.Optional;
  * The final check of every simulation: expired values must be freed within a minute, and each node's key count and
  * quota usage must match its records.
  */
-public final class PurgeAftermath {
+public final class PurgeFinalChecks {
     private static final long SECOND = 1_000_000_000L;
-    private static final int PATIENCE_SECONDS = 60;
+    private static final int TIMEOUT_SECONDS = 60;
 
     private final SimCluster cluster;
 
-    public PurgeAftermath(SimCluster cluster) {
+    public PurgeFinalChecks(SimCluster cluster) {
         this.cluster = cluster;
     }
 
@@ -37,39 +37,39 @@ public final class PurgeAftermath {
      * Runs the checks, after faults and writes have stopped. Members below the highest level guarantee less, so only
      * their quota usage is checked.
      */
-    public void judge(List<SimNode> members) {
-        long since = new SimClock(cluster.time()).wallMillis();
-        long deadline = cluster.time().nowNanos() + PATIENCE_SECONDS * SECOND;
+    public void check(List<SimNode> members) {
+        long startMillis = new SimClock(cluster.time()).wallMillis();
+        long deadline = cluster.time().nowNanos() + TIMEOUT_SECONDS * SECOND;
         for (SimNode node : members) {
             while (node.process().level() == SimBuild.HIGHEST) {
-                Optional<String> fault = leftover(node, since).or(() -> miscount(node));
-                if (fault.isEmpty()) {
+                Optional<String> problem = findUnreclaimed(node, startMillis).or(() -> findMiscount(node));
+                if (problem.isEmpty()) {
                     break;
                 }
                 if (cluster.time().nowNanos() > deadline) {
                     cluster.history().verify();
-                    throw new Violation(Violation.Promise.ROOM_COMES_BACK, node.id() + " " + fault.get());
+                    throw new Violation(Violation.Promise.ROOM_COMES_BACK, node.id() + " " + problem.get());
                 }
-                cluster.time().run(2 * SECOND);
+                cluster.time().advance(2 * SECOND);
             }
-            QuotaRecount.judge(cluster, node, records(node));
+            QuotaRecount.check(cluster, node, records(node));
         }
     }
 
-    private Optional<String> leftover(SimNode node, long since) {
+    private Optional<String> findUnreclaimed(SimNode node, long startMillis) {
         return records(node).stream()
-                .filter(record -> holdsGoneValue(record.versioned(), since))
+                .filter(record -> hasReclaimableData(record.versioned(), startMillis))
                 .findFirst()
                 .map(record -> "still holds " + record);
     }
 
-    private static boolean holdsGoneValue(Versioned state, long since) {
-        return state.values().stream().anyMatch(value -> value.isOver(since))
-                || (state.latest().millis() <= since && Receipts.areWorthStripping(state));
+    private static boolean hasReclaimableData(Versioned state, long startMillis) {
+        return state.values().stream().anyMatch(value -> value.isOver(startMillis))
+                || (state.latest().millis() <= startMillis && Receipts.areWorthStripping(state));
     }
 
     /** Compares the node's key count with a listing. Values that expired since the check began may still be counted. */
-    private Optional<String> miscount(SimNode node) {
+    private Optional<String> findMiscount(SimNode node) {
         long now = node.clock().wallMillis();
         long justExpired = records(node).stream()
                 .map(Record::versioned)
@@ -104,11 +104,11 @@ public final class PurgeAftermath {
         return records;
     }
 
-    private <T> T await(Future<T> answer) {
-        cluster.time().runUntil(answer::isComplete, PATIENCE_SECONDS * SECOND);
-        if (!answer.succeeded()) {
-            throw new Violation(Violation.Promise.SERVES_AGAIN, "A node does not show its records: " + answer);
+    private <T> T await(Future<T> response) {
+        cluster.time().runUntil(response::isComplete, TIMEOUT_SECONDS * SECOND);
+        if (!response.succeeded()) {
+            throw new Violation(Violation.Promise.SERVES_AGAIN, "A node does not show its records: " + response);
         }
-        return answer.result();
+        return response.result();
     }
 }

@@ -15,10 +15,10 @@ import java.util.Map;
  * Checks that a client's retry never overwrites a later, acknowledged write of the same client. {@link SimRetries} reports every successful
  * attempt to it, including those whose response was dropped.
  */
-final class RepeatCheck {
+final class RetryOrderChecker {
     private final SimCluster cluster;
     /** The retries that a node applied, by key. */
-    private final Map<String, List<Applied>> repeats = new HashMap<>();
+    private final Map<String, List<Applied>> retries = new HashMap<>();
     /** The writes whose success the client saw, by key. */
     private final Map<String, List<Applied>> acknowledged = new HashMap<>();
 
@@ -28,22 +28,22 @@ final class RepeatCheck {
      * @param call the sequence number of the client's write, shared by all its attempts
      * @param attempt the request as it was sent, with its write id
      */
-    record Applied(int call, WriteRequest attempt, WriteAnswer answer) {
+    record Applied(int call, WriteRequest attempt, WriteAnswer response) {
         /** Whether the write can be ordered. An expiry change keeps the value's timestamp, and a write superseded at once has none. */
         private boolean hasOwnTimestamp() {
             return attempt.attempt() != null
                     && !attempt.changesExpiry()
-                    && answer.versioned().siblings().stream()
+                    && response.versioned().siblings().stream()
                             .noneMatch(shown -> shown.dot().equals(Dot.NONE));
         }
 
         private boolean undoes(Applied later) {
             // Paxos may miss a plain write that reached no majority, and a client takes a new id when clocks jump back.
-            boolean mayBeMissed =
-                    answer.versioned().isReserved() && !later.answer.versioned().isReserved();
+            boolean mayBeMissed = response.versioned().isReserved()
+                    && !later.response.versioned().isReserved();
             return call < later.call
                     && !(attempt.needsPaxos() && later.attempt.needsPaxos())
-                    && answer.timestamp().compareTo(later.answer.timestamp()) > 0
+                    && response.timestamp().compareTo(later.response.timestamp()) > 0
                     && !mayBeMissed
                     && client().equals(later.client());
         }
@@ -53,21 +53,21 @@ final class RepeatCheck {
         }
     }
 
-    RepeatCheck(SimCluster cluster) {
+    RetryOrderChecker(SimCluster cluster) {
         this.cluster = cluster;
     }
 
-    void applied(Applied write) {
+    void recordApplied(Applied write) {
         if (write.hasOwnTimestamp() && !write.attempt.attempt().first()) {
-            ofKey(repeats, write).add(write);
-            ofKey(acknowledged, write).forEach(later -> requireKept(write, later));
+            ofKey(retries, write).add(write);
+            ofKey(acknowledged, write).forEach(later -> requireNotUndone(write, later));
         }
     }
 
-    void acknowledged(Applied write) {
+    void recordAcknowledged(Applied write) {
         if (write.hasOwnTimestamp()) {
             ofKey(acknowledged, write).add(write);
-            ofKey(repeats, write).forEach(repeat -> requireKept(repeat, write));
+            ofKey(retries, write).forEach(retry -> requireNotUndone(retry, write));
         }
     }
 
@@ -75,9 +75,9 @@ final class RepeatCheck {
         return writes.computeIfAbsent(write.attempt.key(), first -> new ArrayList<>());
     }
 
-    private void requireKept(Applied repeat, Applied later) {
-        if (repeat.undoes(later) && !cluster.lostVotes().mayHaveLostWrites()) {
-            cluster.broken(new Violation(Promise.NO_LATER_WRITE_UNDONE, repeat + " wins over " + later));
+    private void requireNotUndone(Applied retry, Applied later) {
+        if (retry.undoes(later) && !cluster.lostVotes().mayHaveLostWrites()) {
+            cluster.reportViolation(new Violation(Promise.NO_LATER_WRITE_UNDONE, retry + " wins over " + later));
         }
     }
 }

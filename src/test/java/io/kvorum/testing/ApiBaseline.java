@@ -18,10 +18,10 @@ import java.util.TreeSet;
  * one element per line. The current build must offer every element, and may add more. Baselines are generated only from a release's
  * source.
  */
-public final class PublicList {
+public final class ApiBaseline {
     private static final Path DIRECTORY = Path.of("src", "test", "resources", "public");
 
-    private PublicList() {}
+    private ApiBaseline() {}
 
     /** Returns the lines of one baseline, such as {@code classes}. */
     public static List<String> released(String name) {
@@ -33,8 +33,8 @@ public final class PublicList {
     }
 
     /** Asserts that the current build offers every element of the named baseline. */
-    public static void mustBeAmong(Collection<String> offered, String name) {
-        writeIfAsked(name, offered);
+    public static void assertStillOffered(Collection<String> offered, String name) {
+        updateIfRequested(name, offered);
         List<String> missing = new ArrayList<>(released(name));
         assertThat(missing).isNotEmpty();
         missing.removeAll(offered);
@@ -44,7 +44,7 @@ public final class PublicList {
     }
 
     /** Extends the baseline if {@code -Dkvorum.public.write=true} is set, as it is for a release. Lines are never removed. */
-    public static void writeIfAsked(String name, Collection<String> offered) {
+    public static void updateIfRequested(String name, Collection<String> offered) {
         if (Boolean.getBoolean("kvorum.public.write")) {
             try {
                 Files.createDirectories(DIRECTORY);

@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
  * <p>The observer reads the election's key after each write that the watch reports. It also polls: rarely while the
  * watch agrees with the last read, and more often otherwise. Confined to the recipes' event loop.
  */
-final class Observation {
-    private static final Logger LOG = LoggerFactory.getLogger(Observation.class);
+final class LeaderWatcher {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderWatcher.class);
 
     private final Loop loop;
     private final String name;
@@ -25,13 +25,13 @@ final class Observation {
     private Scheduler.Cancellable nextRead = () -> {};
 
     /** The subscription to the watch's events. */
-    private Scheduler.Cancellable listening = () -> {};
+    private Scheduler.Cancellable subscription = () -> {};
 
     /** The watch on the election's key; null until {@link #start}. */
     private LockWatch watch;
 
     /** Whether a read is in flight. There is at most one, so results cannot arrive out of order. */
-    private boolean reading;
+    private boolean readInFlight;
 
     /**
      * Whether the watch fired during the latest read. Its result may then be stale, so another read follows at once.
@@ -39,10 +39,10 @@ final class Observation {
     private boolean changedWhileReading;
 
     /** Whether the listener has been called. The first result is always reported, even if there is no leader. */
-    private boolean toldAny;
+    private boolean hasNotified;
 
-    /** The leader that was last reported. Meaningful only if {@link #toldAny} is true. */
-    private Optional<Leader> told = Optional.empty();
+    /** The leader that was last reported. Meaningful only if {@link #hasNotified} is true. */
+    private Optional<Leader> lastNotified = Optional.empty();
 
     /** Whether the last read failed, so that an outage is logged only once. */
     private boolean failing;
@@ -50,41 +50,41 @@ final class Observation {
     /** Once true, the result of a read in flight is discarded, and no further poll is scheduled. */
     private boolean closed;
 
-    Observation(Loop loop, String name, Consumer<Optional<Leader>> listener) {
+    LeaderWatcher(Loop loop, String name, Consumer<Optional<Leader>> listener) {
         this.loop = loop;
         this.name = name;
         this.listener = listener;
     }
 
-    void start(LockWatch ofLock) {
-        watch = ofLock;
-        listening = watch.listen(this::read);
+    void start(LockWatch lockWatch) {
+        watch = lockWatch;
+        subscription = watch.listen(this::read);
         read();
     }
 
     private void read() {
-        changedWhileReading = reading;
-        if (reading) {
+        changedWhileReading = readInFlight;
+        if (readInFlight) {
             return;
         }
-        reading = true;
+        readInFlight = true;
         nextRead.cancel();
-        LockKey.holder(loop.client(), name).onComplete(read -> {
+        LockKey.holder(loop.client(), name).onComplete(result -> {
             if (closed) {
                 return;
             }
-            reading = false;
-            nextRead =
-                    loop.scheduler().after(pauseMillis(read.succeeded() && agreesWithWatch(read.result())), this::read);
-            if (read.succeeded()) {
-                tell(read.result());
+            readInFlight = false;
+            nextRead = loop.scheduler()
+                    .after(pollDelayMillis(result.succeeded() && agreesWithWatch(result.result())), this::read);
+            if (result.succeeded()) {
+                notifyIfChanged(result.result());
             } else if (!failing) {
                 LOG.warn(
                         "Cannot determine the leader of election {}; will retry. Cause: {}",
                         PlainJson.text(name),
-                        read.cause().getMessage());
+                        result.cause().getMessage());
             }
-            failing = read.failed();
+            failing = result.failed();
         });
     }
 
@@ -92,24 +92,24 @@ final class Observation {
         return watch.state() == (leader.isPresent() ? HeldKeys.State.HELD : HeldKeys.State.FREE);
     }
 
-    private long pauseMillis(boolean relyOnWatch) {
+    private long pollDelayMillis(boolean relyOnWatch) {
         if (changedWhileReading) {
             return 0;
         }
         return relyOnWatch ? watch.trustMillis() : Loop.LONGEST_BACKOFF_MILLIS;
     }
 
-    private void tell(Optional<Leader> leader) {
-        if (!toldAny || !leader.equals(told)) {
-            toldAny = true;
-            told = leader;
+    private void notifyIfChanged(Optional<Leader> leader) {
+        if (!hasNotified || !leader.equals(lastNotified)) {
+            hasNotified = true;
+            lastNotified = leader;
             listener.accept(leader);
         }
     }
 
     Future<Void> close() {
         closed = true;
-        listening.cancel();
+        subscription.cancel();
         nextRead.cancel();
         return Future.succeededFuture();
     }

@@ -7,14 +7,14 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /** The ways in which a test can damage a file in place, even while a running node has it open. */
-public enum Rot {
+public enum FileCorruption {
     FLIPPED,
     HALVED,
     EMPTIED,
     DELETED;
 
     /** Damages the file durably. A bit flip or a cut hits the middle of the content, not counting a log's trailing padding. */
-    public void strike(FaultyDisk disk, String name) {
+    public void inject(FaultyDisk disk, String name) {
         String content = new String(disk.files().get(name), StandardCharsets.ISO_8859_1).stripTrailing();
         int middle = content.length() / 2;
         try (Disk.DiskFile file = disk.open(name)) {

@@ -5,7 +5,7 @@ import io.kvorum.replication.members.IncarnationMonitor;
 import io.vertx.core.Future;
 
 /** A stub that neither stores nor publishes incarnations, for tests that do not depend on them. */
-public final class ForgottenIncarnations implements IncarnationMonitor.Store {
+public final class NoOpIncarnationStore implements IncarnationMonitor.Store {
     @Override
     public Future<Void> save(Incarnations incarnations) {
         return Future.succeededFuture();

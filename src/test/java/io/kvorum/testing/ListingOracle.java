@@ -5,8 +5,8 @@ import java.util.Collection;
 import java.util.List;
 
 /** A brute-force oracle for listing keys with a delimiter. It shares no listing code with the implementation under test. */
-public final class SlowDirectory {
-    private SlowDirectory() {}
+public final class ListingOracle {
+    private ListingOracle() {}
 
     /** Returns the sorted keys and common prefixes that follow {@code after}, or all of them if that is null. */
     public static List<String> names(Collection<String> keys, String prefix, String delimiter, String after) {

@@ -16,11 +16,11 @@ import java.util.stream.Stream;
  * The defenses against web pages that try to reach the node through a visitor's browser. Pages from
  * {@code http.origins} are allowed. Immutable.
  */
-public final class WebPages {
-    private static final String REMEMBERED_SECONDS = "600";
+public final class BrowserPolicy {
+    private static final String PREFLIGHT_MAX_AGE_SECONDS = "600";
 
     /** By default nginx sends the name of its {@code upstream} block, which the user has never typed. */
-    private static final String BEHIND_A_PROXY =
+    private static final String PROXY_ADVICE =
             ". Proxies must forward the original Host header (in nginx, use proxy_set_header Host $host)";
 
     /** The node's own names, with those of {@code http.hosts}. */
@@ -31,22 +31,22 @@ public final class WebPages {
 
     private final Set<String> origins;
 
-    WebPages(HttpConfig config) {
+    BrowserPolicy(HttpConfig config) {
         String own = config.advertisedAddress();
         hosts = Stream.concat(config.hosts().stream(), Stream.of("localhost", own.substring(0, own.lastIndexOf(':'))))
-                .map(WebPages::host)
+                .map(BrowserPolicy::normalizeHost)
                 .collect(Collectors.toUnmodifiableSet());
         listsHosts = !config.hosts().isEmpty();
-        origins = config.origins().stream().map(WebPages::origin).collect(Collectors.toUnmodifiableSet());
+        origins = config.origins().stream().map(BrowserPolicy::normalizeOrigin).collect(Collectors.toUnmodifiableSet());
     }
 
-    private static String host(String name) {
+    private static String normalizeHost(String name) {
         return (name.endsWith(".") ? name.substring(0, name.length() - 1) : name).toLowerCase(Locale.ROOT);
     }
 
     /** Normalizes a configured origin to the form that browsers send. */
-    private static String origin(String typed) {
-        String origin = typed.toLowerCase(Locale.ROOT).replaceFirst("/$", "");
+    private static String normalizeOrigin(String configured) {
+        String origin = configured.toLowerCase(Locale.ROOT).replaceFirst("/$", "");
         return origin.replaceFirst(origin.startsWith("https:") ? ":443$" : ":80$", "");
     }
 
@@ -61,7 +61,7 @@ public final class WebPages {
                     FailureCode.FOREIGN_HOST,
                     "The node does not serve the host name "
                             + request.authority().host() + ". To allow this name, add it to http.hosts"
-                            + BEHIND_A_PROXY);
+                            + PROXY_ADVICE);
         }
     }
 
@@ -75,7 +75,7 @@ public final class WebPages {
                     "The console is not available at " + request.authority().host()
                             + " while anonymous access is on. Use an IP address, enable accounts, or list all of the"
                             + " node's host names in http.hosts (the API will then reject other names)"
-                            + BEHIND_A_PROXY);
+                            + PROXY_ADVICE);
         }
     }
 
@@ -84,7 +84,9 @@ public final class WebPages {
             return false;
         }
         String host = request.authority().host();
-        return !hosts.contains(host(host)) && !NetUtil.isValidIpV4Address(host) && !NetUtil.isValidIpV6Address(host);
+        return !hosts.contains(normalizeHost(host))
+                && !NetUtil.isValidIpV4Address(host)
+                && !NetUtil.isValidIpV6Address(host);
     }
 
     /** Whether the request comes from a page whose origin is in {@code http.origins}. */
@@ -104,16 +106,16 @@ public final class WebPages {
     }
 
     /** Whether the request is a CORS preflight. */
-    public static boolean asksBeforehand(HttpServerRequest request) {
+    public static boolean isPreflight(HttpServerRequest request) {
         return request.method().equals(HttpMethod.OPTIONS) && request.headers().contains(HttpHeaders.ORIGIN);
     }
 
     /** Sets the response headers for a CORS preflight from an allowed origin. */
-    public static void allow(HttpServerRequest request, String methods) {
+    public static void addPreflightHeaders(HttpServerRequest request, String methods) {
         request.response()
                 .putHeader(HttpHeaders.ACCESS_CONTROL_ALLOW_METHODS, methods)
                 .putHeader(HttpHeaders.ACCESS_CONTROL_ALLOW_HEADERS, "Authorization, *")
-                .putHeader(HttpHeaders.ACCESS_CONTROL_MAX_AGE, REMEMBERED_SECONDS);
+                .putHeader(HttpHeaders.ACCESS_CONTROL_MAX_AGE, PREFLIGHT_MAX_AGE_SECONDS);
     }
 
     /**

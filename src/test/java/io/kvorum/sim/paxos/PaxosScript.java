@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.StorageMessages;
-import io.kvorum.check.Asked;
+import io.kvorum.check.RegisterOperation;
+import io.kvorum.check.RegisterResult;
 import io.kvorum.check.Registers;
-import io.kvorum.check.Told;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.paxos.PaxosMessage.Accept;
 import io.kvorum.paxos.Vote;
@@ -18,7 +18,7 @@ import io.kvorum.sim.cluster.SimCluster;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.cluster.Tuning;
-import io.kvorum.sim.faults.FaultPlayer;
+import io.kvorum.sim.faults.FaultInjector;
 import io.kvorum.version.Record;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
@@ -37,37 +37,37 @@ import java.util.function.BooleanSupplier;
  * <p>Three nodes are the key's replicas. The other three coordinate, so that every phase of their rounds crosses the
  * network and can be held back. {@code -Dscript.log=true} prints every event.
  */
-public final class Script {
+public final class PaxosScript {
     /**
      * The time that passes with each step of a test: enough to deliver all calls that are not held, but too little for
      * a timeout.
      */
-    static final long MOVE_MILLIS = 20;
+    static final long STEP_MILLIS = 20;
 
     static final String KEY = Registers.PREFIX;
     private static final int NODES = 6;
     /** The time that new nodes need to exchange their initial state. */
-    private static final long INTRODUCED_MILLIS = 2_000;
+    private static final long WARM_UP_MILLIS = 2_000;
 
     private static final long MILLI = 1_000_000;
 
     private final SimCluster cluster;
     private final RegisterClient client;
     private final List<SimNode> replicas;
-    private final List<SimNode> others;
+    private final List<SimNode> nonReplicas;
     /** The active holds, oldest first. */
     private final List<Hold> holds = new ArrayList<>();
 
     /** The kinds of calls between nodes that a test can hold, recognized by their path and a fragment of their body. */
     enum Calls {
         /** Paxos prepares, and the queries with which a linearizable read tries to avoid a round. */
-        LOOKS_AND_PROMISES("/internal/vote", "\nnull\n"),
+        QUERIES_AND_PREPARES("/internal/vote", "\nnull\n"),
         /** Paxos accepts. */
-        WRITES("/internal/vote", "\"siblings\""),
+        ACCEPTS("/internal/vote", "\"siblings\""),
         /** Combined prepare-and-accept messages, and the probes for whether a replica supports them. */
         COMBINED("/internal/vote", "\"after"),
         /** Plain writes, hinted handoff and repair. */
-        COPIES("/internal/replicate", ""),
+        REPLICATION("/internal/replicate", ""),
         /** Plain reads. */
         FETCHES("/internal/fetch", ""),
         /** The removal phase of a tombstone purge. */
@@ -80,36 +80,36 @@ public final class Script {
         ALL("/internal/(vote|replicate)", "");
 
         private final String path;
-        private final String text;
+        private final String bodyFragment;
 
-        Calls(String path, String text) {
+        Calls(String path, String bodyFragment) {
             this.path = path;
-            this.text = text;
+            this.bodyFragment = bodyFragment;
         }
 
-        private boolean include(Wire.Call call) {
-            return call.path().matches(path) && call.body().toString().contains(text);
+        private boolean matches(Wire.Call call) {
+            return call.path().matches(path) && call.body().toString().contains(bodyFragment);
         }
     }
 
     /** Holds matching calls back in the network until the test delivers them. */
     final class Hold {
-        private final BiPredicate<String, Wire.Call> applies;
-        private final List<Runnable> waiting = new ArrayList<>();
+        private final BiPredicate<String, Wire.Call> filter;
+        private final List<Runnable> heldCalls = new ArrayList<>();
 
-        private Hold(BiPredicate<String, Wire.Call> applies) {
-            this.applies = applies;
+        private Hold(BiPredicate<String, Wire.Call> filter) {
+            this.filter = filter;
         }
 
         boolean isEmpty() {
-            return waiting.isEmpty();
+            return heldCalls.isEmpty();
         }
 
         /** Delivers the calls held so far, and keeps holding later ones. */
         void deliver() {
-            waiting.forEach(Runnable::run);
-            waiting.clear();
-            pass(MOVE_MILLIS);
+            heldCalls.forEach(Runnable::run);
+            heldCalls.clear();
+            advance(STEP_MILLIS);
         }
 
         /** Delivers the held calls, and removes the hold. */
@@ -122,38 +122,38 @@ public final class Script {
     /** A client request that may still be in flight. */
     final class Pending {
         /** Null while the request is in flight. */
-        private Told told;
+        private RegisterResult result;
 
-        boolean isAnswered() {
-            return told != null;
+        boolean isDone() {
+            return result != null;
         }
 
         /** Runs the simulation until the request completes. */
-        Told answer() {
-            until("an answer", () -> told != null);
-            return told;
+        RegisterResult awaitResult() {
+            await("an answer", () -> result != null);
+            return result;
         }
 
         /** Requires the request to complete within the limit, and stops at most a millisecond after it does. */
-        Told answerWithin(long millis) {
-            for (int passed = 0; told == null && passed < millis; passed++) {
-                pass(1);
+        RegisterResult awaitResultWithin(long millis) {
+            for (int elapsed = 0; result == null && elapsed < millis; elapsed++) {
+                advance(1);
             }
-            assertThat(told).as("the answer after %d ms", millis).isNotNull();
-            return told;
+            assertThat(result).as("the answer after %d ms", millis).isNotNull();
+            return result;
         }
     }
 
-    public Script() {
+    public PaxosScript() {
         this(Tuning.NONE);
     }
 
-    Script(Tuning tuning) {
+    PaxosScript(Tuning tuning) {
         this(tuning, "{}");
     }
 
     /** Starts the nodes with extra settings, given as JSON. */
-    Script(Tuning tuning, String settings) {
+    PaxosScript(Tuning tuning, String settings) {
         cluster = new SimCluster(
                 SimSettings.of(NODES).purging(),
                 Collections.nCopies(NODES, SimBuild.TODAY),
@@ -161,21 +161,21 @@ public final class Script {
                 Boolean.getBoolean("script.log") ? System.out::println : null);
         cluster.tune(tuning);
         client = new RegisterClient(cluster, new Random(1));
-        cluster.network().holdBy(this::holds);
+        cluster.network().setInterceptor(this::intercept);
         cluster.nodes().forEach(node -> node.configure(node.config().with(new JsonObject(settings))));
         cluster.nodes().forEach(SimNode::start);
-        until("all nodes vote", () -> cluster.nodes().stream().allMatch(SimNode::votes));
+        await("all nodes vote", () -> cluster.nodes().stream().allMatch(SimNode::canVote));
         replicas = cluster.replicas(cluster.nodes().get(0).process().topology(), KEY);
-        others = cluster.nodes().stream()
+        nonReplicas = cluster.nodes().stream()
                 .filter(node -> !replicas.contains(node))
                 .toList();
-        pass(INTRODUCED_MILLIS);
+        advance(WARM_UP_MILLIS);
     }
 
-    private boolean holds(String from, Wire.Call call, Runnable send) {
+    private boolean intercept(String from, Wire.Call call, Runnable send) {
         Optional<Hold> first =
-                holds.stream().filter(hold -> hold.applies.test(from, call)).findFirst();
-        first.ifPresent(hold -> hold.waiting.add(send));
+                holds.stream().filter(hold -> hold.filter.test(from, call)).findFirst();
+        first.ifPresent(hold -> hold.heldCalls.add(send));
         return first.isPresent();
     }
 
@@ -185,145 +185,147 @@ public final class Script {
 
     /** Returns non-replica 0 or 1. The third non-replica is reserved for {@link #readWithout}. */
     SimNode coordinator(int number) {
-        return others.get(number + 1);
+        return nonReplicas.get(number + 1);
     }
 
     /** Partitions two nodes from each other, in both directions. */
-    void cut(SimNode one, SimNode other) {
-        cluster.network().link(one.id(), other.id()).cut = true;
-        cluster.network().link(other.id(), one.id()).cut = true;
+    void partition(SimNode one, SimNode other) {
+        cluster.network().link(one.id(), other.id()).partitioned = true;
+        cluster.network().link(other.id(), one.id()).partitioned = true;
     }
 
     /** Starts holding calls between these nodes. If several holds match a call, the oldest takes it. */
     Hold hold(Calls calls, SimNode from, SimNode... to) {
         return hold((sender, call) -> sender.equals(from.id())
                 && List.of(to).contains(cluster.nodeAt(call.address()))
-                && calls.include(call));
+                && calls.matches(call));
     }
 
     Hold holdEverywhere(Calls calls) {
-        return hold((sender, call) -> calls.include(call));
+        return hold((sender, call) -> calls.matches(call));
     }
 
-    private Hold hold(BiPredicate<String, Wire.Call> applies) {
-        Hold hold = new Hold(applies);
+    private Hold hold(BiPredicate<String, Wire.Call> filter) {
+        Hold hold = new Hold(filter);
         holds.add(hold);
         return hold;
     }
 
     /** Sends a request that the coordinator must run itself, and runs the simulation for one step. */
-    Pending begin(SimNode coordinator, Asked asked) {
-        return begin(coordinator, asked, SimSettings.TIMEOUT_MILLIS);
+    Pending submit(SimNode coordinator, RegisterOperation operation) {
+        return submit(coordinator, operation, SimSettings.TIMEOUT_MILLIS);
     }
 
-    Pending begin(SimNode coordinator, Asked asked, long timeoutMillis) {
-        return begin(coordinator, asked, true, timeoutMillis);
+    Pending submit(SimNode coordinator, RegisterOperation operation, long timeoutMillis) {
+        return submit(coordinator, operation, true, timeoutMillis);
     }
 
     /**
-     * Like {@link #begin(SimNode, Asked, long)}, but the coordinator may forward the request to the key's home replica.
+     * Like {@link #submit(SimNode, RegisterOperation, long)}, but the coordinator may forward the request to the key's home replica.
      */
-    Pending beginAsClient(SimNode coordinator, Asked asked, long timeoutMillis) {
-        return begin(coordinator, asked, false, timeoutMillis);
+    Pending submitAsClient(SimNode coordinator, RegisterOperation operation, long timeoutMillis) {
+        return submit(coordinator, operation, false, timeoutMillis);
     }
 
-    private Pending begin(SimNode coordinator, Asked asked, boolean here, long timeoutMillis) {
+    private Pending submit(SimNode coordinator, RegisterOperation operation, boolean noForwarding, long timeoutMillis) {
         Pending pending = new Pending();
-        client.call(coordinator, KEY, asked, here, timeoutMillis, told -> pending.told = told);
-        pass(MOVE_MILLIS);
+        client.call(coordinator, KEY, operation, noForwarding, timeoutMillis, result -> pending.result = result);
+        advance(STEP_MILLIS);
         return pending;
     }
 
     /** Returns the cluster's time, as reported to clients. */
     long nowMillis() {
-        return others.get(0).process().clock().fastestMillis();
+        return nonReplicas.get(0).process().clock().fastestMillis();
     }
 
     /**
      * Sends one attempt of a write with an id, which the coordinator must run itself, and runs the simulation for one
      * step.
      */
-    Pending attempt(SimNode coordinator, Asked asked, RequestOptions fields) {
+    Pending attempt(SimNode coordinator, RegisterOperation operation, RequestOptions options) {
         Pending pending = new Pending();
-        client.attempt(coordinator, KEY, asked, fields, true, told -> pending.told = told);
-        pass(MOVE_MILLIS);
+        client.attempt(coordinator, KEY, operation, options, true, result -> pending.result = result);
+        advance(STEP_MILLIS);
         return pending;
     }
 
     /** Sends one attempt that the coordinator may forward, without advancing time. */
-    Pending attemptAsClient(SimNode coordinator, Asked asked, RequestOptions fields) {
+    Pending attemptAsClient(SimNode coordinator, RegisterOperation operation, RequestOptions options) {
         Pending pending = new Pending();
-        client.attempt(coordinator, KEY, asked, fields, false, told -> pending.told = told);
+        client.attempt(coordinator, KEY, operation, options, false, result -> pending.result = result);
         return pending;
     }
 
-    public Told call(SimNode coordinator, Asked asked) {
-        return begin(coordinator, asked).answer();
+    public RegisterResult call(SimNode coordinator, RegisterOperation operation) {
+        return submit(coordinator, operation).awaitResult();
     }
 
     /** Reads the key linearizably from the majority that excludes this replica. */
-    Told readWithout(SimNode replica) {
-        Hold late = hold(Calls.ALL, others.get(0), replica);
-        Told told = call(others.get(0), Asked.READ);
+    RegisterResult readWithout(SimNode replica) {
+        Hold late = hold(Calls.ALL, nonReplicas.get(0), replica);
+        RegisterResult result = call(nonReplicas.get(0), RegisterOperation.READ);
         late.release();
-        assertThat(told.isDefinite()).as("whether the read was answered").isTrue();
-        return told;
+        assertThat(result.isDefinite()).as("whether the read was answered").isTrue();
+        return result;
     }
 
     /** Copies one replica's record to another, as a range transfer does. */
-    void handOver(SimNode from, SimNode to) {
-        to.process().request(new StorageMessages.Receive(List.of(from.held(KEY))), SimSettings.TIMEOUT_MILLIS);
-        pass(MOVE_MILLIS);
+    void transfer(SimNode from, SimNode to) {
+        to.process().request(new StorageMessages.Receive(List.of(from.storedRecord(KEY))), SimSettings.TIMEOUT_MILLIS);
+        advance(STEP_MILLIS);
     }
 
     /** Delivers an accept that was delayed for an arbitrary time, and returns the replica's vote. */
-    Vote deliverLate(SimNode to, Record written) {
-        return answer(to, new StorageMessages.StoreVotes(List.of(new Accept("", written)), Long.MAX_VALUE))
+    Vote deliverLateAccept(SimNode to, Record written) {
+        return requestOrFail(to, new StorageMessages.StoreVotes(List.of(new Accept("", written)), Long.MAX_VALUE))
                 .get(0);
     }
 
     /** Delivers a delayed hint or repair, and returns the replica's refusal, if any. */
-    Optional<KvorumException> copyLate(SimNode to, Record copy) {
-        return answer(to, new StorageMessages.Merge(List.of(copy))).failures().get(0);
+    Optional<KvorumException> deliverLateCopy(SimNode to, Record copy) {
+        return requestOrFail(to, new StorageMessages.Merge(List.of(copy)))
+                .failures()
+                .get(0);
     }
 
     /** Sends a message to a node, and waits for its response, which must be a success. */
-    <A> A answer(SimNode node, BusMessage<A> question) {
-        Future<A> answer = node.process().request(question, SimSettings.TIMEOUT_MILLIS);
-        until("an answer", answer::isComplete);
-        return assertSucceeded(answer);
+    <A> A requestOrFail(SimNode node, BusMessage<A> message) {
+        Future<A> response = node.process().request(message, SimSettings.TIMEOUT_MILLIS);
+        await("an answer", response::isComplete);
+        return assertSucceeded(response);
     }
 
-    public Versioned held(SimNode replica) {
-        return replica.state(KEY);
+    public Versioned stateAt(SimNode replica) {
+        return replica.storedState(KEY);
     }
 
     /** Returns the distinct states of the replicas. There is only one once they have converged. */
-    List<Versioned> states() {
-        return replicas.stream().map(this::held).distinct().toList();
+    List<Versioned> distinctStates() {
+        return replicas.stream().map(this::stateAt).distinct().toList();
     }
 
     public void start(SimNode node) {
         node.start();
-        until(node.id() + " is up", node::isUp);
-        pass(MOVE_MILLIS);
+        await(node.id() + " is up", node::isUp);
+        advance(STEP_MILLIS);
     }
 
     /** Returns how often a coverage event has occurred. */
-    long times(String event) {
+    long coverageCount(String event) {
         return cluster.coverage().times(event);
     }
 
-    public void pass(long millis) {
-        cluster.time().run(millis * MILLI);
+    public void advance(long millis) {
+        cluster.time().advance(millis * MILLI);
         cluster.history().verify();
     }
 
-    void until(String what, BooleanSupplier condition) {
-        long end = cluster.time().nowNanos() + FaultPlayer.RECOVERS_WITHIN;
-        while (!condition.getAsBoolean() && cluster.time().nowNanos() < end) {
-            pass(MOVE_MILLIS);
+    void await(String description, BooleanSupplier condition) {
+        long deadline = cluster.time().nowNanos() + FaultInjector.RECOVERY_TIMEOUT_NANOS;
+        while (!condition.getAsBoolean() && cluster.time().nowNanos() < deadline) {
+            advance(STEP_MILLIS);
         }
-        assertThat(condition.getAsBoolean()).as(what).isTrue();
+        assertThat(condition.getAsBoolean()).as(description).isTrue();
     }
 }

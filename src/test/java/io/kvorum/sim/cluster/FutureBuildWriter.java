@@ -30,11 +30,11 @@ import java.util.Random;
  * <p>Writes start once the cluster's level allows attributes. Each is retried until all replicas have it, or a real node would drop its
  * hint.
  */
-public final class LaterWrites {
+public final class FutureBuildWriter {
     private static final String ATTRIBUTE = "unheardOf";
     private static final String ACTOR = "later@";
-    private static final int EVERY_MILLIS = 500;
-    private static final long AGAIN_NANOS = 700_000_000L;
+    private static final int MEAN_INTERVAL_MILLIS = 500;
+    private static final long RETRY_DELAY_NANOS = 700_000_000L;
 
     private final SimCluster cluster;
     private final Random random;
@@ -43,62 +43,63 @@ public final class LaterWrites {
 
     /** The number of writes so far. Each write puts its number into its value, actor and attribute. */
     private int writes;
-    private boolean over;
+
+    private boolean stopped;
 
     /** A write in flight. The history records it as acknowledged once W replicas have stored it. */
     private final class Write {
         private final Record record;
         private final HybridTimestamp timestamp;
-        private final History.Write told;
-        private final List<String> holders = new ArrayList<>();
-        private final long beganNanos = cluster.time().nowNanos();
+        private final History.Write historyEntry;
+        private final List<String> ackedBy = new ArrayList<>();
+        private final long startNanos = cluster.time().nowNanos();
 
-        Write(Record record, HybridTimestamp timestamp, History.Write told) {
+        Write(Record record, HybridTimestamp timestamp, History.Write historyEntry) {
             this.record = record;
             this.timestamp = timestamp;
-            this.told = told;
+            this.historyEntry = historyEntry;
         }
 
-        void give(SimNode node) {
+        void sendTo(SimNode node) {
             if (timestamp.millis() <= purgedMillis.getOrDefault(record.key(), Long.MIN_VALUE)) {
                 return;
             }
             if (!node.isRunning() || node.process().storage() == null) {
-                again(node);
+                scheduleRetry(node);
                 return;
             }
             node.receive(
                     new Merge(List.of(record)),
                     SimSettings.TIMEOUT_MILLIS,
-                    merged -> took(node, merged),
-                    () -> again(node));
+                    merged -> onResponse(node, merged),
+                    () -> scheduleRetry(node));
         }
 
-        private void again(SimNode node) {
-            if (!isOld()) {
-                cluster.time().after(AGAIN_NANOS, () -> give(node));
+        private void scheduleRetry(SimNode node) {
+            if (!isTooOldToRetry()) {
+                cluster.time().schedule(RETRY_DELAY_NANOS, () -> sendTo(node));
             }
         }
 
         /** Nodes drop a hint at this age, because it could otherwise outlive the tombstone that supersedes it. */
-        private boolean isOld() {
+        private boolean isTooOldToRetry() {
             long keepMillis = cluster.settings().keepSeconds() * 1_000L;
             return keepMillis > 0 && new SimClock(cluster.time()).wallMillis() - timestamp.millis() >= keepMillis / 2;
         }
 
-        private void took(SimNode node, Future<MergeResults> merged) {
+        private void onResponse(SimNode node, Future<MergeResults> merged) {
             if (merged.failed() || merged.result().failures().get(0).isPresent()) {
-                again(node);
+                scheduleRetry(node);
                 return;
             }
-            holders.add(node.id());
-            if (holders.size() == cluster.settings().spec().w()) {
-                told.acknowledged(
+            ackedBy.add(node.id());
+            if (ackedBy.size() == cluster.settings().spec().w()) {
+                historyEntry.acknowledged(
                         record.versioned().context(),
                         timestamp,
-                        List.copyOf(holders),
+                        List.copyOf(ackedBy),
                         !outlastedRebuild()
-                                && cluster.knowsNewestMembers(node)
+                                && cluster.hasLatestTopology(node)
                                 && hasQuorumIn(node.process().topology()));
             }
         }
@@ -108,8 +109,8 @@ public final class LaterWrites {
          * have been rebuilt without it.
          */
         private boolean outlastedRebuild() {
-            return cluster.lastLossNanos() >= beganNanos
-                    && cluster.time().nowNanos() - beganNanos > SimSettings.TIMEOUT_MILLIS * 1_000_000;
+            return cluster.lastLossNanos() >= startNanos
+                    && cluster.time().nowNanos() - startNanos > SimSettings.TIMEOUT_MILLIS * 1_000_000;
         }
 
         /**
@@ -117,34 +118,34 @@ public final class LaterWrites {
          */
         private boolean hasQuorumIn(Topology newest) {
             return !newest.layout().isMoving()
-                    && holders.stream().map(cluster::node).allMatch(cluster.replicas(newest, record.key())::contains);
+                    && ackedBy.stream().map(cluster::node).allMatch(cluster.replicas(newest, record.key())::contains);
         }
     }
 
-    LaterWrites(SimCluster cluster, Random random) {
+    FutureBuildWriter(SimCluster cluster, Random random) {
         this.cluster = cluster;
         this.random = random;
     }
 
-    /** Writes at random intervals until {@link #end} is called. */
-    public void begin() {
-        cluster.time().after(random.nextInt(2 * EVERY_MILLIS) * 1_000_000L, () -> {
-            if (!over) {
+    /** Writes at random intervals until {@link #stop} is called. */
+    public void start() {
+        cluster.time().schedule(random.nextInt(2 * MEAN_INTERVAL_MILLIS) * 1_000_000L, () -> {
+            if (!stopped) {
                 write();
-                begin();
+                start();
             }
         });
     }
 
-    public void end() {
-        over = true;
+    public void stop() {
+        stopped = true;
     }
 
     /**
      * Stops retrying writes that a purge supersedes. A real node would veto an early purge while it has a hint for the key, but this writer
      * is not consulted.
      */
-    void notePurge(String key, long deletedMillis) {
+    void recordPurge(String key, long deletedMillis) {
         purgedMillis.merge(key, deletedMillis, Math::max);
     }
 
@@ -153,37 +154,37 @@ public final class LaterWrites {
         String key = "hot" + random.nextInt(SimSettings.HOT_KEYS);
         boolean allowed = member.isUp()
                 && member.process().level() >= Level.ATTRIBUTES.number()
-                && cluster.knowsNewestMembers(member);
+                && cluster.hasLatestTopology(member);
         List<SimNode> replicas = allowed ? cluster.replicas(member.process().topology(), key) : List.of();
         if (!allowed || !replicas.stream().allMatch(SimNode::isUp)) {
             return;
         }
         cluster.coverage().count("unknown attributes written");
-        Record known = replicas.get(0).held(key);
+        Record known = replicas.get(0).storedRecord(key);
         Versioned held = known == null ? Versioned.empty() : known.versioned();
         // A real node never takes a timestamp from a clock that is hours off.
-        long right = new SimClock(cluster.time()).wallMillis();
-        long own = replicas.get(0).clock().wallMillis();
-        long now = Math.abs(own - right) > SimSettings.MAX_SKEW_MILLIS ? right : own;
+        long trueMillis = new SimClock(cluster.time()).wallMillis();
+        long replicaMillis = replicas.get(0).clock().wallMillis();
+        long now = Math.abs(replicaMillis - trueMillis) > SimSettings.MAX_SKEW_MILLIS ? trueMillis : replicaMillis;
         HybridTimestamp timestamp =
                 HybridTimestamp.ofMillis(Math.max(now, held.maxTimestamp().millis() + 1));
-        Record record = Record.of(key, written(held, ++writes, timestamp));
+        Record record = Record.of(key, nextVersion(held, ++writes, timestamp));
         cluster.log(() -> "a later build writes " + record);
-        History.Write told = cluster.history()
+        History.Write historyEntry = cluster.history()
                 .write(
                         key,
                         text(writes),
                         held.context(),
                         cluster.settings().spec().w());
-        Write write = new Write(record, timestamp, told);
-        replicas.forEach(write::give);
+        Write write = new Write(record, timestamp, historyEntry);
+        replicas.forEach(write::sendTo);
     }
 
     private static String text(int number) {
         return "later-" + number;
     }
 
-    private Versioned written(Versioned before, int number, HybridTimestamp timestamp) {
+    private Versioned nextVersion(Versioned before, int number, HybridTimestamp timestamp) {
         Dot dot = new Dot(ACTOR + number, 1);
         Versioned after = before.write(
                 dot,
@@ -195,22 +196,25 @@ public final class LaterWrites {
         List<Sibling> siblings = after.siblings().stream()
                 .map(one -> one.dot().equals(dot) ? new Sibling(dot, timestamp, one.value(), unknown) : one)
                 .toList();
-        return Versioned.of(after.context(), siblings, isOnKeys() ? unknown : Attributes.NONE);
+        return Versioned.of(after.context(), siblings, setsKeyAttributes() ? unknown : Attributes.NONE);
     }
 
     /** Keys with attributes are never purged, so they are avoided in runs that must purge every tombstone. */
-    private boolean isOnKeys() {
+    private boolean setsKeyAttributes() {
         return cluster.settings().keepSeconds() == 0;
     }
 
     /** Checks that each of this writer's values in the record still has its attributes. */
-    void requireKept(Record record) {
+    void requireAttributesPreserved(Record record) {
         for (Sibling sibling : record.versioned().siblings()) {
             String actor = sibling.dot().actor();
             if (actor.startsWith(ACTOR)) {
                 int number = Integer.parseInt(actor.substring(ACTOR.length()));
                 require(number == number(sibling.attributes()), record);
-                require(!isOnKeys() || number <= number(record.versioned().attributes()), record);
+                require(
+                        !setsKeyAttributes()
+                                || number <= number(record.versioned().attributes()),
+                        record);
             }
         }
     }
@@ -219,18 +223,19 @@ public final class LaterWrites {
         return Integer.parseInt(attributes.texts().getOrDefault(ATTRIBUTE, "0"));
     }
 
-    private void require(boolean kept, Record record) {
-        if (!kept) {
-            cluster.broken(new Violation(Promise.ATTRIBUTES_STAY, "Attributes are gone or changed: " + record));
+    private void require(boolean condition, Record record) {
+        if (!condition) {
+            cluster.reportViolation(
+                    new Violation(Promise.ATTRIBUTES_STAY, "Attributes are gone or changed: " + record));
         }
     }
 
     /** Checks that the attribute is not sent to the first release, which would treat it as corruption. */
-    void requireNone(SimNode receiver, Buffer body) {
+    void requireReadableBy(SimNode receiver, Buffer body) {
         if (receiver.build() == SimBuild.RELEASED
                 && body != null
                 && body.toString().contains('"' + ATTRIBUTE + '"')) {
-            cluster.broken(new Violation(
+            cluster.reportViolation(new Violation(
                     Promise.OLDER_BUILDS_UNDERSTAND, receiver.id() + " knows no attributes and was sent " + body));
         }
     }

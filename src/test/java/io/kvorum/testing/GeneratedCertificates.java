@@ -18,21 +18,21 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 
 /** Runs {@code deploy/make-certificates}, and reads the certificates that it generates in a directory. */
-public record MadeCertificates(Path directory) {
+public record GeneratedCertificates(Path directory) {
     /** Skips the test where the script cannot run. */
     public static void assumeOpenSsl() {
         assumeTrue(Program.isInstalled("openssl"), "No certificates can be made: there is no openssl");
     }
 
-    public Program.Ended tryToMake(String... arguments) throws IOException, InterruptedException {
+    public Program.Result tryGenerate(String... arguments) throws IOException, InterruptedException {
         return Program.run(
                 Stream.concat(Stream.of("deploy/make-certificates", directory.toString()), Stream.of(arguments))
                         .toArray(String[]::new));
     }
 
-    public void make(String... arguments) throws IOException, InterruptedException {
-        Program.Ended ended = tryToMake(arguments);
-        assertThat(ended.status()).as(ended.output()).isZero();
+    public void generate(String... arguments) throws IOException, InterruptedException {
+        Program.Result result = tryGenerate(arguments);
+        assertThat(result.status()).as(result.output()).isZero();
     }
 
     public Path key(String name) {
@@ -46,7 +46,7 @@ public record MadeCertificates(Path directory) {
     }
 
     /** Returns a new client context that trusts the generated CA. It has no cached TLS session, so it forces a full handshake. */
-    public SSLContext trust() throws IOException, GeneralSecurityException {
+    public SSLContext clientContext() throws IOException, GeneralSecurityException {
         KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
         authorities.load(null, null);
         authorities.setCertificateEntry("ca", certificate("ca"));
@@ -58,9 +58,10 @@ public record MadeCertificates(Path directory) {
     }
 
     /** Returns the serial number of the certificate that the node presents to a new connection. */
-    public BigInteger serialAt(NodeApi node) throws IOException, GeneralSecurityException {
-        try (SSLSocket socket = (SSLSocket)
-                trust().getSocketFactory().createSocket("localhost", node.base().getPort())) {
+    public BigInteger servedSerialNumber(NodeApi node) throws IOException, GeneralSecurityException {
+        try (SSLSocket socket = (SSLSocket) clientContext()
+                .getSocketFactory()
+                .createSocket("localhost", node.base().getPort())) {
             socket.setSoTimeout(30_000);
             socket.startHandshake();
             return ((X509Certificate) socket.getSession().getPeerCertificates()[0]).getSerialNumber();

@@ -6,9 +6,9 @@ import io.kvorum.sim.clients.SimLister;
 import io.kvorum.sim.cluster.SimCluster;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.cluster.Upgrade;
-import io.kvorum.sim.paxos.RegisterLoad;
-import io.kvorum.sim.watch.WatchLoad;
+import io.kvorum.sim.paxos.RegisterWorkload;
 import io.kvorum.sim.watch.WatchPlan;
+import io.kvorum.sim.watch.WatchWorkload;
 import io.kvorum.version.ConflictPolicy;
 import java.util.List;
 import java.util.Random;
@@ -17,17 +17,18 @@ import java.util.Random;
  * The client workload in a simulation of moves. A move without faults takes only milliseconds, so most requests are
  * sent in bursts at each of its phases, on top of a slow background load.
  */
-public final class MoveLoad {
+public final class MoveWorkload {
     private static final long MILLI = 1_000_000;
-    private static final long LONGEST_PAUSE_NANOS = 500 * MILLI;
+    private static final long MAX_THINK_NANOS = 500 * MILLI;
     /** The factor by which the background load slows down while the run waits for a purge or a reboot. */
     private static final int IDLE_FACTOR = 10;
 
-    private static final int CALLS_OF_A_BURST = 6;
-    private static final long MIN_GAP_NANOS = 2 * MILLI;
+    private static final int BURST_SIZE = 6;
+    private static final long MIN_BURST_GAP_NANOS = 2 * MILLI;
     private static final int MAX_BURSTS = 40;
     /** The followers connect within this time. */
-    private static final int FOLLOWERS_COME_MILLIS = 1_000;
+    private static final int WATCH_RAMP_UP_MILLIS = 1_000;
+
     private static final long WATCH_BYTES = 1 << 20;
 
     private final SimCluster cluster;
@@ -35,21 +36,22 @@ public final class MoveLoad {
     private final Random random;
     private final SimClient client;
     private final SimLister lister;
-    private final RegisterLoad registers;
-    private final WatchLoad watches;
+    private final RegisterWorkload registers;
+    private final WatchWorkload watches;
 
     private long lastBurstNanos;
     private int bursts;
     /** The number of plain requests that are scheduled or in flight. */
-    private int unfinished;
+    private int pending;
     /** Whether a listing is in flight. Only one runs at a time. */
     private boolean isListing;
     /** Whether the background load is slowed down by {@link #IDLE_FACTOR}. */
     private boolean isIdle;
-    private boolean isPaused;
-    private boolean over;
 
-    MoveLoad(SimCluster cluster, MoveScenario scenario, Random random) {
+    private boolean isPaused;
+    private boolean isStopped;
+
+    MoveWorkload(SimCluster cluster, MoveScenario scenario, Random random) {
         this.cluster = cluster;
         this.hasDeaths = scenario.hasDeaths();
         this.random = random;
@@ -57,51 +59,51 @@ public final class MoveLoad {
         this.lister = new SimLister(cluster, random);
         SimSettings settings = scenario.settings();
         this.watches = scenario.watches()
-                ? new WatchLoad(
+                ? new WatchWorkload(
                         cluster,
-                        new WatchPlan(settings, List.of(), Upgrade.done(settings), WATCH_BYTES, false, false),
+                        new WatchPlan(settings, List.of(), Upgrade.completed(settings), WATCH_BYTES, false, false),
                         random)
                 : null;
         this.registers = !scenario.watches() && settings.policy() == ConflictPolicy.LWW
-                ? new RegisterLoad(cluster, scenario.skewsClocks(), random)
+                ? new RegisterWorkload(cluster, scenario.skewsClocks(), random)
                 : null;
     }
 
     /** Returns the workload of conditional writes, or null if the scenario has none. */
-    public RegisterLoad registers() {
+    public RegisterWorkload registers() {
         return registers;
     }
 
     /** Returns the watch workload, or null if the scenario has none. */
-    public WatchLoad watches() {
+    public WatchWorkload watches() {
         return watches;
     }
 
-    /** Writes every cold key, so that each move has data to copy, and then sends requests until {@link #end}. */
-    void begin() {
+    /** Writes every cold key, so that each move has data to copy, and then sends requests until {@link #stop}. */
+    void start() {
         for (int i = 0; i < cluster.settings().coldKeys(); i++) {
-            unfinished++;
+            pending++;
             QuorumLevel w = hasDeaths ? QuorumLevel.ALL : null;
-            client.write(cluster.anyCalled(random), "cold" + i, "first-" + i, 0, null, w, result -> unfinished--);
+            client.write(cluster.randomTarget(random), "cold" + i, "first-" + i, 0, null, w, result -> pending--);
         }
         if (watches != null) {
-            watches.begin(FOLLOWERS_COME_MILLIS, CALLS_OF_A_BURST);
+            watches.start(WATCH_RAMP_UP_MILLIS, BURST_SIZE);
         }
         burst();
-        goOn();
+        scheduleNextRequest();
     }
 
-    private void goOn() {
-        cluster.time().after(random.nextLong(LONGEST_PAUSE_NANOS * (isIdle ? IDLE_FACTOR : 1)), () -> {
-            if (!over) {
-                call();
-                goOn();
+    private void scheduleNextRequest() {
+        cluster.time().schedule(random.nextLong(MAX_THINK_NANOS * (isIdle ? IDLE_FACTOR : 1)), () -> {
+            if (!isStopped) {
+                sendRandomRequest();
+                scheduleNextRequest();
             }
         });
     }
 
     /** Deletes about half of the cold keys, and slows down so much that most of their tombstones can be purged. */
-    void idle() {
+    void enterIdle() {
         isIdle = true;
         for (int i = 0; i < cluster.settings().coldKeys(); i++) {
             if (random.nextBoolean()) {
@@ -111,45 +113,45 @@ public final class MoveLoad {
     }
 
     /** Reads every cold key with {@code r=1}, which must see any write that all replicas acknowledged. */
-    void readRareKeysFromOne() {
+    void readColdKeysFromOneReplica() {
         for (int i = 0; i < cluster.settings().coldKeys(); i++) {
-            unfinished++;
-            client.read(cluster.anyCalled(random), "cold" + i, QuorumLevel.ONE, result -> unfinished--);
+            pending++;
+            client.read(cluster.randomTarget(random), "cold" + i, QuorumLevel.ONE, result -> pending--);
         }
     }
 
-    void wake() {
+    void leaveIdle() {
         isIdle = false;
     }
 
     private void replace(String key, String textOrNull) {
-        unfinished++;
-        client.replace(cluster.anyCalled(random), key, textOrNull, result -> unfinished--);
+        pending++;
+        client.replace(cluster.randomTarget(random), key, textOrNull, result -> pending--);
     }
 
     /** Schedules a few requests, unless the last burst was too recent or the run has used up its bursts. */
     void burst() {
         long now = cluster.time().nowNanos();
-        if (over || bursts == MAX_BURSTS || now - lastBurstNanos < MIN_GAP_NANOS) {
+        if (isStopped || bursts == MAX_BURSTS || now - lastBurstNanos < MIN_BURST_GAP_NANOS) {
             return;
         }
         bursts++;
         lastBurstNanos = now;
-        for (int i = 0; i < CALLS_OF_A_BURST; i++) {
-            unfinished++;
-            cluster.time().after(random.nextLong((i % 3 == 2 ? 50 : 4) * MILLI), () -> {
-                unfinished--;
-                call();
+        for (int i = 0; i < BURST_SIZE; i++) {
+            pending++;
+            cluster.time().schedule(random.nextLong((i % 3 == 2 ? 50 : 4) * MILLI), () -> {
+                pending--;
+                sendRandomRequest();
             });
         }
     }
 
     /** While paused, the workload starts no requests. */
-    void pause(boolean paused) {
+    void setPaused(boolean paused) {
         isPaused = paused;
     }
 
-    private void call() {
+    private void sendRandomRequest() {
         if (isPaused) {
             return;
         }
@@ -160,22 +162,22 @@ public final class MoveLoad {
             watches.burst();
         } else if (draw == 9 && !isListing) {
             isListing = true;
-            lister.call(() -> isListing = false);
+            lister.runRandomOperation(() -> isListing = false);
         } else {
-            unfinished++;
-            client.anyCall(result -> unfinished--);
+            pending++;
+            client.runRandomOperation(result -> pending--);
         }
     }
 
     /** Stops sending requests. Those in flight still complete. */
-    void end() {
-        over = true;
+    void stop() {
+        isStopped = true;
     }
 
-    boolean isOver() {
-        return unfinished == 0
+    boolean isFinished() {
+        return pending == 0
                 && !isListing
-                && (registers == null || registers.isOver())
-                && (watches == null || watches.isOver());
+                && (registers == null || registers.isFinished())
+                && (watches == null || watches.isFinished());
     }
 }

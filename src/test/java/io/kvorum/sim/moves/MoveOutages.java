@@ -20,10 +20,10 @@ import java.util.stream.Collectors;
  * Keeps members down across several moves, and works out which layout changes remain possible without them. Every key
  * always keeps its quorums.
  */
-final class MoveDeaths {
+final class MoveOutages {
     private static final long MILLI = 1_000_000;
     /** The time that members need to detect that a peer is down or back. */
-    private static final long NOTICED_NANOS = 2_500 * MILLI;
+    private static final long DETECTION_NANOS = 2_500 * MILLI;
 
     private final SimCluster cluster;
     private final MoveHistory moves;
@@ -31,7 +31,7 @@ final class MoveDeaths {
     /** The ids of the dead nodes, including those that have since been removed from the cluster. */
     private final List<String> dead = new ArrayList<>();
 
-    MoveDeaths(SimCluster cluster, Random random) {
+    MoveOutages(SimCluster cluster, Random random) {
         this.cluster = cluster;
         this.moves = cluster.moves();
         this.random = random;
@@ -46,38 +46,38 @@ final class MoveDeaths {
     }
 
     /** Kills a whole zone if the quorums allow that, and otherwise one member. The workload must be paused. */
-    void strike() {
+    void killMemberOrZone() {
         List<String> members = moves.newest().memberIds();
         String victim = members.get(random.nextInt(members.size()));
         List<String> zone =
                 members.stream().filter(id -> zoneOf(id) == zoneOf(victim)).toList();
         dead.addAll(zone);
-        if (zone.size() > 1 && serves(members)) {
+        if (zone.size() > 1 && keepsQuorums(members)) {
             cluster.coverage().count("zone died for good");
         } else {
             dead.retainAll(List.of(victim));
         }
-        cluster.time().run(SimSettings.TIMEOUT_MILLIS * MILLI);
+        cluster.time().advance(SimSettings.TIMEOUT_MILLIS * MILLI);
         for (String id : dead) {
             moves.retire(cluster.node(id));
-            cluster.node(id).leaveDown();
+            cluster.node(id).disableAutoRestart();
             cluster.node(id).losePower();
         }
-        cluster.time().run(NOTICED_NANOS);
+        cluster.time().advance(DETECTION_NANOS);
     }
 
     /** Restarts the dead members with their data. Clients use them again once they serve requests. */
     void revive() {
         List<SimNode> members = deadMembers().stream().map(cluster::node).toList();
         members.forEach(SimNode::start);
-        cluster.time().run(NOTICED_NANOS);
-        members.forEach(moves::recall);
+        cluster.time().advance(DETECTION_NANOS);
+        members.forEach(moves::reinstate);
         members.forEach(node -> dead.remove(node.id()));
         cluster.coverage().add("dead member returned", members.size());
     }
 
     /** Stops treating any node as dead, before the final healing. */
-    void forget() {
+    void clear() {
         dead.clear();
     }
 
@@ -86,28 +86,30 @@ final class MoveDeaths {
     }
 
     /** Returns up to two running members that can leave in either order. */
-    List<String> spareMembers() {
+    List<String> removableMembers() {
         List<String> candidates = new ArrayList<>(moves.newest().memberIds());
         candidates.removeAll(dead);
         Collections.shuffle(candidates, random);
-        List<String> spare = new ArrayList<>();
+        List<String> removable = new ArrayList<>();
         for (String id : candidates) {
-            spare.add(id);
-            if (spare.size() > 2 || !serves(without(spare)) || !serves(without(List.of(id)))) {
-                spare.remove(id);
+            removable.add(id);
+            if (removable.size() > 2
+                    || !keepsQuorums(membersExcept(removable))
+                    || !keepsQuorums(membersExcept(List.of(id)))) {
+                removable.remove(id);
             }
         }
-        return spare;
+        return removable;
     }
 
-    List<String> without(List<String> leavers) {
+    List<String> membersExcept(List<String> leavers) {
         return moves.newest().memberIds().stream()
                 .filter(id -> !leavers.contains(id))
                 .toList();
     }
 
     /** Whether there are at least N members, and a majority of them and of each key's replicas is alive. */
-    private boolean serves(List<String> members) {
+    private boolean keepsQuorums(List<String> members) {
         Topology topology = moves.newest();
         QuorumSpec spec = moves.quorums().get(0);
         Map<String, KeyRanges> alive =

@@ -10,30 +10,30 @@ import io.kvorum.version.ConflictPolicy;
 import io.vertx.core.buffer.Buffer;
 
 /** Checks that nothing grows beyond its limit: each batch as it arrives, and each node's queues, hints and record memory every 250 ms. */
-final class Bounds {
-    private static final long EVERY_NANOS = 250_000_000L;
+final class ResourceLimitChecker {
+    private static final long INTERVAL_NANOS = 250_000_000L;
     /** Each peer has three lanes for small items, with at most eight pending batches each; see {@code PeerBatcher}. */
-    private static final int WAITING_BATCHES = 3 * 8;
+    private static final int MAX_PENDING_BATCHES = 3 * 8;
 
     private final SimCluster cluster;
 
-    Bounds(SimCluster cluster) {
+    ResourceLimitChecker(SimCluster cluster) {
         this.cluster = cluster;
     }
 
-    void watch() {
-        cluster.nodes().forEach(this::look);
-        cluster.time().after(EVERY_NANOS, this::watch);
+    void checkPeriodically() {
+        cluster.nodes().forEach(this::checkNode);
+        cluster.time().schedule(INTERVAL_NANOS, this::checkPeriodically);
     }
 
-    private void look(SimNode node) {
+    private void checkNode(SimNode node) {
         SimProcess process = node.process();
         CoordinatorService coordinator = process == null ? null : process.coordinator();
         if (coordinator == null) {
             return;
         }
         int peers = cluster.nodes().size() - 1;
-        int maxCalls = peers * WAITING_BATCHES * cluster.settings().batchRecords();
+        int maxCalls = peers * MAX_PENDING_BATCHES * cluster.settings().batchRecords();
         require(
                 coordinator.peers().waiting() <= maxCalls,
                 node.id() + " has " + coordinator.peers().waiting() + " calls waiting");
@@ -42,7 +42,7 @@ final class Bounds {
                     front.waitingForPeers() <= maxCalls,
                     node.id() + " has " + front.waitingForPeers() + " calls waiting on a front loop");
         }
-        lookAtMemory(node, process.storage());
+        checkMemory(node, process.storage());
         long hintBytes = 0;
         for (SimNode other : cluster.nodes()) {
             if (other == node) {
@@ -68,7 +68,7 @@ final class Bounds {
      * Checks that records use at most twice their memory limit, even after recovery. They can overshoot it through writes that were waiting
      * for the disk, and through growing vector clocks. Clusters with siblings are exempt, because one record can be larger.
      */
-    private void lookAtMemory(SimNode node, StorageService storage) {
+    private void checkMemory(SimNode node, StorageService storage) {
         MemorySettings memory = node.memory();
         if (memory.offHeapBytes() > 0
                 && storage.recordMemory() > memory.recordBytes()
@@ -83,7 +83,7 @@ final class Bounds {
     }
 
     /** Checks a batch against its record and byte limits. A batch of one record may exceed the byte limit. */
-    void arrived(String to, Wire.Call call) {
+    void checkBatch(String to, Wire.Call call) {
         Buffer body = call.body();
         if (!call.path().equals("/internal/replicate") && !call.path().equals("/internal/fetch")) {
             return;
@@ -101,9 +101,9 @@ final class Bounds {
                 to + " got " + body.length() + " bytes in one call, " + SimSettings.BATCH_BYTES + " are allowed");
     }
 
-    private void require(boolean kept, String found) {
-        if (!kept) {
-            cluster.broken(new Violation(Promise.BOUNDED, found));
+    private void require(boolean condition, String message) {
+        if (!condition) {
+            cluster.reportViolation(new Violation(Promise.BOUNDED, message));
         }
     }
 }

@@ -12,8 +12,8 @@ import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.cluster.WatchedKeys;
 import io.kvorum.sim.faults.Fault;
-import io.kvorum.sim.faults.FaultPlayer;
-import io.kvorum.sim.watch.WatchedWrites.How;
+import io.kvorum.sim.faults.FaultInjector;
+import io.kvorum.sim.watch.WatchedWrites.WriteSpec;
 import io.kvorum.version.Versioned;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * fault. They are sent in bursts instead, some at the start and end of each fault. The workload also delays and drops
  * single calls between nodes.
  */
-public final class WatchLoad {
+public final class WatchWorkload {
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000 * MILLI;
     private static final int BURSTS = 60;
@@ -38,8 +38,8 @@ public final class WatchLoad {
     /** Longer than the interval between two marks, and than the longest backoff between two reads of a key. */
     private static final long QUIET_NANOS = 5 * SECOND;
 
-    private static final int LONGEST_TTL_MILLIS = 6_000;
-    private static final int LARGEST_SKEW_MILLIS = 500;
+    private static final int MAX_TTL_MILLIS = 6_000;
+    private static final int MAX_OFFSET_MILLIS = 500;
     private static final Set<String> WATCH_CALLS =
             Set.of("/internal/subscribe", "/internal/poll", "/internal/sweep", "/internal/replay");
 
@@ -49,53 +49,53 @@ public final class WatchLoad {
     private final WatchedWrites writes;
     private final List<SimFollower> followers = new ArrayList<>();
     /** The probability that a replication call is dropped. Like the rates below, it is chosen once per run. */
-    private final double lostCopies;
+    private final double dropRate;
     /** The probability that a watch, replication or read call is delayed. */
-    private final double lateCalls;
+    private final double delayRate;
     /** The share of writes that are deletes. */
-    private final double deletes;
+    private final double deleteRate;
     /** The share of puts that have a TTL. */
-    private final double ends;
+    private final double ttlRate;
     /** The probability that an odd-numbered follower disconnects after an event. */
-    private final double breaks;
+    private final double disconnectRate;
     /** The probability that a burst picks its key from the three hot keys. */
-    private final double hotKeys;
+    private final double hotKeyRate;
     /** A node that receives all reads late, or null if this run has none. */
-    private final SimNode laggard;
+    private final SimNode slowNode;
 
     /** The number of scheduled tasks that have not run yet. */
-    private int unfinished;
-    /** Set by {@link #end}. */
-    private boolean isCalm;
+    private int pending;
+    /** Set by {@link #stopFaults}. */
+    private boolean areFaultsStopped;
     /** Set when the followers have disconnected permanently. */
-    private boolean haveFollowersLeft;
+    private boolean areFollowersStopped;
 
-    public WatchLoad(SimCluster cluster, WatchPlan plan, Random random) {
+    public WatchWorkload(SimCluster cluster, WatchPlan plan, Random random) {
         this.cluster = cluster;
         this.plan = plan;
         this.random = random;
         this.writes = new WatchedWrites(cluster, random);
-        this.lostCopies = oneOf(0.0, 0.1, 0.3);
-        this.lateCalls = oneOf(0.0, 0.05, 0.3);
-        this.deletes = oneOf(0.1, 0.3, 0.5);
-        this.ends = oneOf(0.0, 0.3, 0.9);
-        this.breaks = oneOf(0.0, 0.03, 0.2);
-        this.hotKeys = oneOf(0.1, 0.5, 0.9);
-        this.laggard = random.nextBoolean()
+        this.dropRate = oneOf(0.0, 0.1, 0.3);
+        this.delayRate = oneOf(0.0, 0.05, 0.3);
+        this.deleteRate = oneOf(0.1, 0.3, 0.5);
+        this.ttlRate = oneOf(0.0, 0.3, 0.9);
+        this.disconnectRate = oneOf(0.0, 0.03, 0.2);
+        this.hotKeyRate = oneOf(0.1, 0.5, 0.9);
+        this.slowNode = random.nextBoolean()
                 ? cluster.nodes().get(random.nextInt(cluster.nodes().size()))
                 : null;
         for (int i = 0; i < FOLLOWERS; i++) {
-            followers.add(follower(i));
+            followers.add(newFollower(i));
         }
     }
 
-    private SimFollower follower(int number) {
+    private SimFollower newFollower(int number) {
         String prefix = number == 0 ? "a/" : oneOf("a/", "a/", "a/b/", "a/0", WatchedKeys.LOCK);
         WatchRequest request =
                 new WatchRequest(prefix, !prefix.endsWith("/"), random.nextInt(4) > 0, random.nextBoolean(), null);
         SimFollower follower = new SimFollower(cluster, writes, "follower" + number, request);
         // Half of the followers stay connected, because a reconnect would hide events that the old connection missed.
-        follower.breakAfter(event -> number % 2 == 1 && !isCalm && chance(breaks));
+        follower.disconnectAfter(event -> number % 2 == 1 && !areFaultsStopped && chance(disconnectRate));
         if (plan.losesWrites()) {
             follower.expectLosses();
         }
@@ -105,75 +105,76 @@ public final class WatchLoad {
     /**
      * Schedules the workload. Call this when the fault schedule starts, because its times are relative to that moment.
      */
-    public void begin(long lengthMillis) {
-        begin(lengthMillis, BURSTS);
+    public void start(long durationMillis) {
+        start(durationMillis, BURSTS);
     }
 
-    /** Like {@link #begin(long)}, with the given number of randomly timed bursts. */
-    public void begin(long lengthMillis, int bursts) {
-        cluster.network().holdBy(this::holds);
+    /** Like {@link #start(long)}, with the given number of randomly timed bursts. */
+    public void start(long durationMillis, int bursts) {
+        cluster.network().setInterceptor(this::intercept);
         if (chance(0.4)) {
-            cluster.nodes().forEach(node -> node.clock().skew(random.nextInt(LARGEST_SKEW_MILLIS)));
+            cluster.nodes().forEach(node -> node.clock().setOffset(random.nextInt(MAX_OFFSET_MILLIS)));
         }
         for (int i = 0; i < bursts; i++) {
-            after(random.nextLong(lengthMillis * MILLI), this::burst);
+            schedule(random.nextLong(durationMillis * MILLI), this::burst);
         }
         for (Fault fault : plan.faults()) {
-            after(fault.atMillis() * MILLI - random.nextLong(3 * MILLI), this::burst);
-            after((fault.atMillis() + fault.forMillis()) * MILLI, this::burst);
+            schedule(fault.atMillis() * MILLI - random.nextLong(3 * MILLI), this::burst);
+            schedule((fault.atMillis() + fault.durationMillis()) * MILLI, this::burst);
         }
         for (SimFollower follower : followers) {
-            after(random.nextLong(lengthMillis * MILLI / 4), () -> keepConnected(follower));
+            schedule(random.nextLong(durationMillis * MILLI / 4), () -> keepConnected(follower));
         }
     }
 
-    public boolean isOver() {
-        return unfinished == 0;
+    public boolean isFinished() {
+        return pending == 0;
     }
 
     /** Stops injecting drops, random delays and disconnects, and resumes paused followers. */
-    public void end() {
-        isCalm = true;
+    public void stopFaults() {
+        areFaultsStopped = true;
         followers.forEach(SimFollower::resume);
     }
 
     /** Returns true if it drops or delays the call. Also checks that older builds get no watch calls. */
-    private boolean holds(String from, Wire.Call call, Runnable send) {
+    private boolean intercept(String from, Wire.Call call, Runnable send) {
         SimNode to = cluster.nodeAt(call.address());
-        boolean isOfWatch = WATCH_CALLS.contains(call.path());
-        if (isOfWatch && to.isRunning() && to.build() != SimBuild.TODAY) {
-            cluster.broken(new Violation(Promise.OLDER_BUILDS_UNDERSTAND, to.id() + " is sent " + call.path()));
+        boolean isWatchCall = WATCH_CALLS.contains(call.path());
+        if (isWatchCall && to.isRunning() && to.build() != SimBuild.TODAY) {
+            cluster.reportViolation(
+                    new Violation(Promise.OLDER_BUILDS_UNDERSTAND, to.id() + " is sent " + call.path()));
         }
-        boolean isCopy = call.path().equals("/internal/replicate");
+        boolean isReplication = call.path().equals("/internal/replicate");
         boolean isRead = call.path().equals("/internal/fetch");
-        if (isCopy && !isCalm && !cluster.isCalm() && chance(lostCopies)) {
+        if (isReplication && !areFaultsStopped && !cluster.isFaultFree() && chance(dropRate)) {
             return true;
         }
-        boolean isLate = !isCalm && (isOfWatch || isCopy || isRead) && chance(lateCalls);
-        if (isLate || (isRead && to == laggard)) {
-            cluster.time().after(isLate ? random.nextLong(oneOf(5, 100) * MILLI) : 30 * MILLI, send);
+        boolean isDelayed = !areFaultsStopped && (isWatchCall || isReplication || isRead) && chance(delayRate);
+        if (isDelayed || (isRead && to == slowNode)) {
+            cluster.time().schedule(isDelayed ? random.nextLong(oneOf(5, 100) * MILLI) : 30 * MILLI, send);
             return true;
         }
         return false;
     }
 
-    private void after(long nanos, Runnable body) {
-        unfinished++;
-        cluster.time().after(nanos, () -> {
-            unfinished--;
-            body.run();
+    private void schedule(long nanos, Runnable task) {
+        pending++;
+        cluster.time().schedule(nanos, () -> {
+            pending--;
+            task.run();
         });
     }
 
     private void keepConnected(SimFollower follower) {
-        if (haveFollowersLeft) {
+        if (areFollowersStopped) {
             return;
         }
-        if (!follower.isConnected() && !(isCalm && isRefused(follower))) {
-            follower.connect(anyNode());
+        if (!follower.isConnected() && !(areFaultsStopped && isRefused(follower))) {
+            follower.connect(randomNode());
         }
-        long awayNanos = !isCalm && chance(0.03) ? 4 * SECOND : RECONNECT_NANOS;
-        cluster.time().after(random.nextLong(awayNanos), () -> keepConnected(follower));
+        long maxDelayNanos = !areFaultsStopped && chance(0.03) ? 4 * SECOND : RECONNECT_NANOS;
+        cluster.time().schedule(random.nextLong(maxDelayNanos), () -> keepConnected(follower));
     }
 
     private boolean isRefused(SimFollower follower) {
@@ -186,96 +187,99 @@ public final class WatchLoad {
      * Schedules a burst of writes to one key or to many. Meanwhile a follower may pause, or reconnect to another node.
      */
     public void burst() {
-        String key = anyKey();
-        boolean spreads = chance(0.15);
+        String key = randomKey();
+        boolean hasManyKeys = chance(0.15);
         long nanos = oneOf(2, 20) * MILLI;
-        for (int i = random.nextInt(spreads ? 2 * WatchedKeys.ALL.size() : 3); i >= 0; i--) {
-            String written = spreads ? WatchedKeys.ALL.get(random.nextInt(WatchedKeys.ALL.size())) : key;
-            after(random.nextLong(nanos), () -> write(written));
+        for (int i = random.nextInt(hasManyKeys ? 2 * WatchedKeys.ALL.size() : 3); i >= 0; i--) {
+            String written = hasManyKeys ? WatchedKeys.ALL.get(random.nextInt(WatchedKeys.ALL.size())) : key;
+            schedule(random.nextLong(nanos), () -> write(written));
         }
         SimFollower follower = followers.get(1 + random.nextInt(FOLLOWERS - 1));
         if (chance(0.25)) {
-            after(random.nextLong(nanos), () -> follower.connect(anyNode()));
+            schedule(random.nextLong(nanos), () -> follower.connect(randomNode()));
         } else if (chance(0.1)) {
             follower.pause();
-            after(random.nextLong(6 * SECOND), follower::resume);
+            schedule(random.nextLong(6 * SECOND), follower::resume);
         }
     }
 
     private void write(String key) {
-        boolean isDelete = chance(deletes);
-        How how = new How(
+        boolean isDelete = chance(deleteRate);
+        WriteSpec spec = new WriteSpec(
                 isDelete,
-                !isDelete && chance(ends) ? 1 + random.nextInt(oneOf(100, LONGEST_TTL_MILLIS)) : 0,
+                !isDelete && chance(ttlRate) ? 1 + random.nextInt(oneOf(100, MAX_TTL_MILLIS)) : 0,
                 chance(0.15) ? QuorumLevel.ONE : null,
                 chance(0.7),
                 false);
-        boolean isConditional = key.equals(WatchedKeys.LOCK) && plan.keepsReservedKeys();
-        writes.begin(anyNode(), key, isConditional ? how.w(null).conditionally() : how);
+        boolean isConditional = key.equals(WatchedKeys.LOCK) && plan.supportsConditionalWrites();
+        writes.start(randomNode(), key, isConditional ? spec.w(null).conditionally() : spec);
     }
 
     /**
      * Waits for quiescence, and compares each mirror with the replicas. It inspects their storage directly, because a
      * read could repair them.
      */
-    public void judgeEnd(SimNode member) {
-        cluster.time().run((LONGEST_TTL_MILLIS + SimSettings.MAX_SKEW_MILLIS) * MILLI);
-        long deadline = cluster.time().nowNanos() + FaultPlayer.RECOVERS_WITHIN;
-        while (!staysQuiet()) {
+    public void checkConverged(SimNode member) {
+        cluster.time().advance((MAX_TTL_MILLIS + SimSettings.MAX_SKEW_MILLIS) * MILLI);
+        long deadline = cluster.time().nowNanos() + FaultInjector.RECOVERY_TIMEOUT_NANOS;
+        while (!runAndCheckQuiescence()) {
             cluster.history().verify();
             if (cluster.time().nowNanos() > deadline) {
                 throw new Violation(Promise.MIRROR_BECOMES_EQUAL, "Reads go on, or a follower is not synced again");
             }
         }
         for (String key : writes.keys()) {
-            Versioned held = cluster.replicas(member.process().topology(), key).stream()
-                    .map(replica -> replica.state(key))
+            Versioned stored = cluster.replicas(member.process().topology(), key).stream()
+                    .map(replica -> replica.storedState(key))
                     .reduce(
                             Versioned.empty(),
                             (one, other) -> one.merge(other, cluster.settings().policy()))
                     .shownAt(member.clock().wallMillis());
-            served().forEach(follower -> follower.mirror().requireEqual(key, held.values()));
+            admittedFollowers().forEach(follower -> follower.mirror().checkConverged(key, stored.values()));
         }
-        cluster.coverage().add("final mirror judged", served().count());
+        cluster.coverage().add("final mirror judged", admittedFollowers().count());
     }
 
-    /** Ends the run with a {@link LastingOutage}, which leaves members dead. */
-    public void judgeOutage(List<SimNode> members) {
+    /** Ends the run with a {@link WatchOutageCheck}, which leaves members dead. */
+    public void checkOutage(List<SimNode> members) {
         if (plan.isShortOfMemory()) {
             // The view of a prefix would leave no room for another one.
-            haveFollowersLeft = true;
-            followers.forEach(SimFollower::leave);
+            areFollowersStopped = true;
+            followers.forEach(SimFollower::disconnect);
         }
-        How how = plan.keepsReservedKeys() && random.nextBoolean() ? How.PUT.conditionally() : How.PUT;
-        new LastingOutage(cluster, writes, random).judge(members, how);
+        WriteSpec spec = plan.supportsConditionalWrites() && random.nextBoolean()
+                ? WriteSpec.PUT.conditionally()
+                : WriteSpec.PUT;
+        new WatchOutageCheck(cluster, writes, random).run(members, spec);
     }
 
-    private Stream<SimFollower> served() {
+    private Stream<SimFollower> admittedFollowers() {
         return followers.stream().filter(follower -> !isRefused(follower));
     }
 
-    private boolean staysQuiet() {
-        long began = cluster.time().nowNanos();
-        long before = work();
-        cluster.time().run(QUIET_NANOS);
-        return work() == before && served().allMatch(follower -> follower.syncedNanos() > began);
+    private boolean runAndCheckQuiescence() {
+        long startNanos = cluster.time().nowNanos();
+        long before = dataCallCount();
+        cluster.time().advance(QUIET_NANOS);
+        return dataCallCount() == before
+                && admittedFollowers().allMatch(follower -> follower.syncedNanos() > startNanos);
     }
 
-    private long work() {
+    private long dataCallCount() {
         return cluster.calls("fetch", "vote", "replicate", "sweep", "replay");
     }
 
-    private String anyKey() {
-        return WatchedKeys.ALL.get(random.nextInt(chance(hotKeys) ? 3 : WatchedKeys.ALL.size()));
+    private String randomKey() {
+        return WatchedKeys.ALL.get(random.nextInt(chance(hotKeyRate) ? 3 : WatchedKeys.ALL.size()));
     }
 
-    private SimNode anyNode() {
+    private SimNode randomNode() {
         List<SimNode> running = cluster.running();
         return running.isEmpty() ? cluster.nodes().get(0) : running.get(random.nextInt(running.size()));
     }
 
-    private boolean chance(double share) {
-        return random.nextDouble() < share;
+    private boolean chance(double probability) {
+        return random.nextDouble() < probability;
     }
 
     @SafeVarargs

@@ -1,8 +1,8 @@
 package io.kvorum.sim.paxos;
 
 import io.kvorum.check.Register;
+import io.kvorum.check.RegisterResult;
 import io.kvorum.check.Registers;
-import io.kvorum.check.Told;
 import io.kvorum.sim.cluster.SimCluster;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
@@ -16,11 +16,11 @@ import java.util.Random;
  * <p>A Paxos round takes a millisecond or two, so operations at random times would rarely overlap with each other or
  * with a fault. They are sent in bursts on one key instead, and some bursts are scheduled just before each fault.
  */
-public final class RegisterLoad {
+public final class RegisterWorkload {
     private static final long MILLI = 1_000_000;
     private static final int BURSTS = 700;
-    private static final int BURSTS_AT_A_FAULT = 3;
-    private static final int LARGEST_BURST = 4;
+    private static final int BURSTS_PER_FAULT = 3;
+    private static final int MAX_BURST_SIZE = 4;
     /** The operations of a burst start within this interval. */
     private static final long BURST_NANOS = 2 * MILLI;
     /** The checker's tolerance for expiry times when all clocks are right. Nodes count whole milliseconds. */
@@ -34,9 +34,9 @@ public final class RegisterLoad {
     private final RegisterClient client;
     private final Registers registers;
     /** The number of scheduled tasks and operations in flight. */
-    private int unfinished;
+    private int pending;
 
-    public RegisterLoad(SimCluster cluster, List<Fault> faults, Random random) {
+    public RegisterWorkload(SimCluster cluster, List<Fault> faults, Random random) {
         this(
                 cluster,
                 faults,
@@ -47,19 +47,19 @@ public final class RegisterLoad {
     }
 
     /** Creates a workload for a caller that schedules each {@link #burst} itself. */
-    public RegisterLoad(SimCluster cluster, boolean wrongClocks, Random random) {
-        this(cluster, List.of(), wrongClocks, random);
+    public RegisterWorkload(SimCluster cluster, boolean hasClockSkew, Random random) {
+        this(cluster, List.of(), hasClockSkew, random);
     }
 
-    private RegisterLoad(SimCluster cluster, List<Fault> faults, boolean wrongClocks, Random random) {
+    private RegisterWorkload(SimCluster cluster, List<Fault> faults, boolean hasClockSkew, Random random) {
         this.cluster = cluster;
         this.faults = faults;
         this.random = random;
-        this.client = new RegisterClient(cluster, random).repeatingWrites();
-        boolean borrowedTime = faults.stream().anyMatch(fault -> fault.kind() == Fault.Kind.CLOCK_HOURS_OFF);
-        long slackMillis = borrowedTime ? ROUND_TRIP_MILLIS : MIN_SLACK_MILLIS;
+        this.client = new RegisterClient(cluster, random).enableRetries();
+        boolean usesPeerTime = faults.stream().anyMatch(fault -> fault.kind() == Fault.Kind.CLOCK_HOURS_OFF);
+        long slackMillis = usesPeerTime ? ROUND_TRIP_MILLIS : MIN_SLACK_MILLIS;
         this.registers =
-                new Registers(cluster.time()::nowNanos, wrongClocks ? 2 * SimSettings.MAX_SKEW_MILLIS : slackMillis);
+                new Registers(cluster.time()::nowNanos, hasClockSkew ? 2 * SimSettings.MAX_SKEW_MILLIS : slackMillis);
         cluster.onReservedPurge(registers::purged);
         if (cluster.settings().keepSeconds() > 0) {
             registers.drawShortLivedKeys();
@@ -73,59 +73,62 @@ public final class RegisterLoad {
     /**
      * Schedules all bursts. Call this when the fault schedule starts, because its times are relative to that moment.
      */
-    public void begin(long lengthMillis) {
-        cluster.lostVotes().watch();
+    public void start(long durationMillis) {
+        cluster.lostVotes().poll();
         for (int i = 0; i < BURSTS; i++) {
-            after(random.nextLong(lengthMillis * MILLI), this::burst);
+            schedule(random.nextLong(durationMillis * MILLI), this::burst);
         }
         for (Fault fault : faults) {
-            for (int i = 0; i < BURSTS_AT_A_FAULT; i++) {
-                after(fault.atMillis() * MILLI - BURST_NANOS, this::burst);
+            for (int i = 0; i < BURSTS_PER_FAULT; i++) {
+                schedule(fault.atMillis() * MILLI - BURST_NANOS, this::burst);
             }
         }
     }
 
-    public boolean isOver() {
-        return unfinished == 0;
+    public boolean isFinished() {
+        return pending == 0;
     }
 
-    private void after(long nanos, Runnable body) {
-        unfinished++;
-        cluster.time().after(nanos, () -> {
-            unfinished--;
-            body.run();
+    private void schedule(long delayNanos, Runnable task) {
+        pending++;
+        cluster.time().schedule(delayNanos, () -> {
+            pending--;
+            task.run();
         });
     }
 
     /** Schedules a few nearly simultaneous operations on one register. */
     public void burst() {
         Register register = registers.any(random);
-        for (int i = random.nextInt(LARGEST_BURST); i >= 0; i--) {
-            after(random.nextLong(BURST_NANOS), () -> call(register));
+        for (int i = random.nextInt(MAX_BURST_SIZE); i >= 0; i--) {
+            schedule(random.nextLong(BURST_NANOS), () -> sendOperation(register));
         }
     }
 
-    private void call(Register register) {
+    private void sendOperation(Register register) {
         List<SimNode> running = cluster.running();
         Register.Call call = running.isEmpty() ? null : registers.begin(register, random);
         if (call == null) {
             return;
         }
         SimNode node = running.get(random.nextInt(running.size()));
-        boolean here = call.asked().isConditional() && random.nextInt(4) == 0;
-        boolean missable = call.asked().isPlainWrite() && mayMissPlainWrites();
-        if (cluster.tuning().repeatsWrites()) {
+        boolean noForwarding = call.asked().isConditional() && random.nextInt(4) == 0;
+        boolean mayBeMissed = call.asked().isPlainWrite() && mayMissPlainWrites();
+        if (cluster.tuning().retriesWrites()) {
             call.mayBeRepeated();
         }
-        unfinished++;
-        client.call(node, register.key(), call.asked(), here, told -> {
-            unfinished--;
-            boolean excused = told.byClock() && (missable || mayMissPlainWrites());
-            if (told.byClock()) {
+        pending++;
+        client.call(node, register.key(), call.asked(), noForwarding, result -> {
+            pending--;
+            boolean countsAsUnknown = result.byClock() && (mayBeMissed || mayMissPlainWrites());
+            if (result.byClock()) {
                 cluster.coverage()
-                        .count(excused ? "plain write that rounds may miss" : "plain write that rounds must see");
+                        .count(
+                                countsAsUnknown
+                                        ? "plain write that rounds may miss"
+                                        : "plain write that rounds must see");
             }
-            call.answered(excused ? Told.UNKNOWN : told);
+            call.answered(countsAsUnknown ? RegisterResult.UNKNOWN : result);
         });
     }
 
@@ -134,6 +137,6 @@ public final class RegisterLoad {
         return cluster.quorums().stream().anyMatch(spec -> spec.w() + spec.majority() <= spec.n())
                 || cluster.nodes().stream()
                         .filter(node -> node.isRunning() && node.process().topology() != null)
-                        .anyMatch(node -> node.process().isReceiving() || !cluster.knowsNewestMembers(node));
+                        .anyMatch(node -> node.process().isReceiving() || !cluster.hasLatestTopology(node));
     }
 }

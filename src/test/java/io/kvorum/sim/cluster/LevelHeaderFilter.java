@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Strips the level header from calls and replies, to imitate {@link SimBuild#RELEASED}, which neither sends nor reads it. */
-final class ReleasedSpeech {
-    private ReleasedSpeech() {}
+final class LevelHeaderFilter {
+    private LevelHeaderFilter() {}
 
-    static Wire.Call of(Wire.Call call) {
+    static Wire.Call strip(Wire.Call call) {
         Map<String, String> headers = new TreeMap<>(call.headers());
         headers.remove(InternalHeaders.LEVEL);
         return new Wire.Call(
@@ -23,7 +23,7 @@ final class ReleasedSpeech {
                 call.timeoutMillis());
     }
 
-    static Wire.Reply of(Wire.Reply reply) {
+    static Wire.Reply strip(Wire.Reply reply) {
         return new Wire.Reply() {
             @Override
             public int status() {

@@ -19,7 +19,7 @@ import java.util.Set;
  * The access control state of one request: runs the checks of the {@link Guard}, and keeps the caller and signature
  * that they establish. Used on one event loop.
  */
-public final class Visit {
+public final class RequestAuth {
     private static final Set<FailureCode> REFUSALS = EnumSet.of(
             FailureCode.TLS_REQUIRED,
             FailureCode.UNAUTHENTICATED,
@@ -31,39 +31,39 @@ public final class Visit {
     private final Guard guard;
     private final HttpServerRequest request;
     private Caller caller = Caller.NOBODY;
-    /** The route's access requirement; null before {@link #enter}. */
+    /** The route's access requirement; null before {@link #checkAccess}. */
     private Need need;
 
     /** The request's verified signature; null if it has none. */
     private SignedCall signed;
 
-    public Visit(Guard guard, HttpServerRequest request) {
+    public RequestAuth(Guard guard, HttpServerRequest request) {
         this.guard = guard;
         this.request = request;
     }
 
     /** Throws {@link KvorumException} unless the request meets the given requirement of its route. */
-    public void enter(Need ofRoute) {
-        need = ofRoute;
+    public void checkAccess(Need routeNeed) {
+        need = routeNeed;
         if (need == Need.NOTHING) {
             return;
         }
-        guard.requireWay(request);
+        guard.requireTlsAndHost(request);
         if (need == Need.OWN_HOST) {
-            guard.requireOwnHostWhileOpen(request);
+            guard.requireOwnHostIfAnonymous(request);
             return;
         }
         if (need.isForNodes()) {
-            takeSignature();
+            verifySignature();
         }
-        identify();
+        checkCaller();
     }
 
     /**
      * Verifies the request's signature, if any, so that the response is signed too; throws {@link KvorumException} if
      * it is invalid.
      */
-    public void takeSignature() {
+    public void verifySignature() {
         Signatures signatures = guard.control().signatures();
         String header = signatures == null ? null : request.getHeader(InternalHeaders.SIGNATURE);
         if (header != null) {
@@ -77,23 +77,23 @@ public final class Visit {
      * Authenticates and authorizes the caller against the current accounts; throws {@link KvorumException} if either
      * check fails.
      */
-    public void identify() {
-        caller = guard.identify(request, need, signed != null);
+    public void checkCaller() {
+        caller = guard.authenticate(request, need, signed != null);
         guard.authorize(caller, need, request);
     }
 
-    /** The caller, which is anonymous and has no rights until {@link #enter} has identified it. */
+    /** The caller, which is anonymous and has no rights until {@link #checkAccess} has identified it. */
     public Caller caller() {
         return caller;
     }
 
     /** Whether the caller has proved to be a node, or no such proof is required. */
-    public boolean speaksAsNode() {
+    public boolean isTrustedAsNode() {
         return caller.kind() == Caller.Kind.NODE || !guard.control().refusesUnprovenNodes();
     }
 
     /** Returns the body, or a failure if the request's signature is for a different body. */
-    public Future<byte[]> checked(Future<byte[]> body) {
+    public Future<byte[]> verifyBody(Future<byte[]> body) {
         return signed == null ? body : body.map(bytes -> Signatures.signedBody(signed, bytes));
     }
 
@@ -106,9 +106,10 @@ public final class Visit {
     }
 
     /** Records a failure in the audit trail if it is a refusal by access control. */
-    public void failed(String pattern, String requestId, KvorumException why) {
-        if (REFUSALS.contains(why.code())) {
-            guard.control().refused(Guard.address(request), caller, request.method() + " " + pattern, requestId, why);
+    public void auditFailure(String pattern, String requestId, KvorumException failure) {
+        if (REFUSALS.contains(failure.code())) {
+            guard.control()
+                    .refused(Guard.address(request), caller, request.method() + " " + pattern, requestId, failure);
         }
     }
 }

@@ -5,7 +5,7 @@ import io.kvorum.request.RequestRules;
 import java.util.function.Function;
 
 /** How the receiving node serves a {@link PeerCall}. */
-public sealed interface Answerer {
+public sealed interface PeerCallHandler {
     /**
      * The type of the bus message that the call becomes inside the node, which also gives the call's scope; null if
      * there is none.
@@ -13,7 +13,7 @@ public sealed interface Answerer {
     Class<?> message();
 
     /** A call that is served by its own hand-written handler. */
-    record ByHand(Class<?> message) implements Answerer {}
+    record Custom(Class<?> message) implements PeerCallHandler {}
 
     /**
      * A call that is served by sending one bus message to a part of the node, and encoding the response.
@@ -21,28 +21,28 @@ public sealed interface Answerer {
      * @param type the content type of the response body
      * @param writer encodes the response body. It is not called for a null response, which is sent without a body
      * @param onlyOnce whether a call that arrives twice must be executed only once
-     * @param asItIs whether the node responds without first catching up with the sender's member list
+     * @param skipsCatchUp whether the node responds without first catching up with the sender's member list
      * @param <A> the response to the bus message
      */
-    record ByPart<A>(
+    record ViaBus<A>(
             Class<?> message,
             MessageReader<A> reader,
             String type,
             Function<A, byte[]> writer,
             boolean onlyOnce,
-            boolean asItIs)
-            implements Answerer {
-        static <A, Q extends BusMessage<A>> ByPart<A> of(
+            boolean skipsCatchUp)
+            implements PeerCallHandler {
+        static <A, Q extends BusMessage<A>> ViaBus<A> of(
                 Class<Q> message, MessageReader<A> reader, String type, Function<A, byte[]> writer) {
-            return new ByPart<>(message, reader, type, writer, false, false);
+            return new ViaBus<>(message, reader, type, writer, false, false);
         }
 
-        ByPart<A> once() {
-            return new ByPart<>(message, reader, type, writer, true, asItIs);
+        ViaBus<A> once() {
+            return new ViaBus<>(message, reader, type, writer, true, skipsCatchUp);
         }
 
-        ByPart<A> beforeCatchingUp() {
-            return new ByPart<>(message, reader, type, writer, onlyOnce, true);
+        ViaBus<A> beforeCatchingUp() {
+            return new ViaBus<>(message, reader, type, writer, onlyOnce, true);
         }
     }
 

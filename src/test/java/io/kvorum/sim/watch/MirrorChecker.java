@@ -37,30 +37,30 @@ import java.util.TreeSet;
  * <p>A <em>mark</em> is the barrier with which a node proves that it has seen all acknowledged writes. A value's length
  * is the number of the write that stored it.
  */
-public final class MirrorJudge {
+public final class MirrorChecker {
     private static final long MILLI = 1_000_000;
     /** A mark takes at most 10 seconds, and is reported for less than 5 seconds after that. */
-    private static final long OLDEST_MARK_NANOS = 15_000 * MILLI;
+    private static final long MAX_MARK_AGE_NANOS = 15_000 * MILLI;
 
     private final SimCluster cluster;
     private final WatchedWrites writes;
     private final String name;
     private final KeyFilter filter;
     private final Map<String, List<ListedValue>> mirror = new TreeMap<>();
-    private final Map<String, Past> pasts = new HashMap<>();
+    private final Map<String, KeyHistory> histories = new HashMap<>();
     /** The mirrored keys that the current resync has not sent yet. Those that remain at {@code synced} are removed. */
-    private final Set<String> unnamed = new TreeSet<>();
+    private final Set<String> awaitingResync = new TreeSet<>();
     /**
      * The follower must receive all writes that start at or after this time. Zero once it has been sent the full state.
      */
     private long startNanos = WatchedWrites.NEVER;
 
     /** What the follower has received for one key, kept to detect events that go back in time. */
-    private static final class Past {
+    private static final class KeyHistory {
         /** When this history began. A later loss of data invalidates it. */
         private final long sinceNanos;
         /** When the follower learned that a value was gone, by write number. */
-        private final Map<Integer, Long> gone = new HashMap<>();
+        private final Map<Integer, Long> removedAtNanos = new HashMap<>();
 
         /** The timestamp with which each value was last received, by write number. */
         private final Map<Integer, HybridTimestamp> timestamps = new HashMap<>();
@@ -68,12 +68,12 @@ public final class MirrorJudge {
         /** The value received last, or null before the first. */
         private ListedValue latest;
 
-        Past(long sinceNanos) {
+        KeyHistory(long sinceNanos) {
             this.sinceNanos = sinceNanos;
         }
     }
 
-    MirrorJudge(SimCluster cluster, WatchedWrites writes, String name, KeyFilter filter) {
+    MirrorChecker(SimCluster cluster, WatchedWrites writes, String name, KeyFilter filter) {
         this.cluster = cluster;
         this.writes = writes;
         this.name = name;
@@ -81,36 +81,36 @@ public final class MirrorJudge {
     }
 
     /** Returns the numbers of the writes whose values the mirror holds for the key. */
-    public Set<Integer> shown(String key) {
+    public Set<Integer> writeNumbers(String key) {
         Set<Integer> numbers = new TreeSet<>();
         mirror.getOrDefault(key, List.of()).forEach(value -> numbers.add(value.bytes()));
         return numbers;
     }
 
     /** Forgets earlier events, for when the store itself may legitimately go back to older values. */
-    void forgetPast() {
-        pasts.clear();
+    void clearHistories() {
+        histories.clear();
     }
 
-    void resync() {
-        unnamed.addAll(mirror.keySet());
+    void onResync() {
+        awaitingResync.addAll(mirror.keySet());
         startNanos = 0;
     }
 
     /** Applies and checks a change. The values are empty for a delete or an expiry. */
-    void changed(String key, List<ListedValue> values) {
-        require(filter.matches(key), Promise.NO_VALUE_OUT_OF_NOWHERE, "does not follow " + key);
-        Past past = pasts.get(key);
-        boolean isFresh = past == null || past.sinceNanos <= cluster.lastLossNanos();
+    void onChange(String key, List<ListedValue> values) {
+        check(filter.matches(key), Promise.NO_VALUE_OUT_OF_NOWHERE, "does not follow " + key);
+        KeyHistory history = histories.get(key);
+        boolean isFresh = history == null || history.sinceNanos <= cluster.lastLossNanos();
         if (isFresh) {
-            past = new Past(cluster.time().nowNanos());
-            pasts.put(key, past);
+            history = new KeyHistory(cluster.time().nowNanos());
+            histories.put(key, history);
         }
         List<ListedValue> before = isFresh ? List.of() : mirror.getOrDefault(key, List.of());
-        unnamed.remove(key);
+        awaitingResync.remove(key);
         mirror.put(key, values);
         for (ListedValue value : values) {
-            judge(key, value, past);
+            checkValue(key, value, history);
         }
         for (ListedValue value : before) {
             // The put event that reports a sibling's expiry carries no time, so a node with a slower clock may send
@@ -118,44 +118,44 @@ public final class MirrorJudge {
             boolean mayReturn = !isLww()
                     && !values.isEmpty()
                     && mayHaveExpired(writes.of(key).get(value.bytes() - 1));
-            if (!shown(key).contains(value.bytes()) && !(mayReturn && skewMillis() > 0)) {
-                past.gone.put(value.bytes(), cluster.time().nowNanos());
+            if (!writeNumbers(key).contains(value.bytes()) && !(mayReturn && skewMillis() > 0)) {
+                history.removedAtNanos.put(value.bytes(), cluster.time().nowNanos());
             }
         }
     }
 
-    private void judge(String key, ListedValue value, Past past) {
+    private void checkValue(String key, ListedValue value, KeyHistory history) {
         Write write = writes.of(key).get(value.bytes() - 1);
-        require(!write.refused, Promise.NO_REFUSED_WRITE_APPEARS, "is shown " + write + " of " + key);
-        Long goneNanos = past.gone.remove(write.number);
+        check(!write.refused, Promise.NO_REFUSED_WRITE_APPEARS, "is shown " + write + " of " + key);
+        Long removedNanos = history.removedAtNanos.remove(write.number);
         // A forwarding node that retries a plain write may apply it twice. That is a new version, not a regression.
-        HybridTimestamp shownBefore = past.timestamps.put(write.number, value.timestamp());
-        boolean isRepeat = cluster.tuning().repeatsWrites()
+        HybridTimestamp previousTimestamp = history.timestamps.put(write.number, value.timestamp());
+        boolean isRetry = cluster.tuning().retriesWrites()
                 && isLww()
-                && !write.how.conditional()
-                && shownBefore != null
-                && value.timestamp().compareTo(shownBefore) > 0
-                && write.endedNanos - write.beganNanos >= RetryableWrite.MIN_WINDOW_MILLIS / 2 * MILLI;
-        require(
-                goneNanos == null || isRepeat || (mayHaveExpired(write) && wasClockSetBackSince(write.beganNanos)),
+                && !write.spec.conditional()
+                && previousTimestamp != null
+                && value.timestamp().compareTo(previousTimestamp) > 0
+                && write.endNanos - write.startNanos >= RetryableWrite.MIN_WINDOW_MILLIS / 2 * MILLI;
+        check(
+                removedNanos == null || isRetry || (mayHaveExpired(write) && wasClockSetBackSince(write.startNanos)),
                 Promise.EVENTS_NEVER_GO_BACK,
                 "is shown " + write + " of " + key + " again");
         // A later Paxos round gives a value a new timestamp but keeps its ETag, and watches detect changes only by
         // ETag.
-        boolean repeatsEarlierRound = write.how.conditional()
-                && past.latest != null
-                && past.latest.bytes() == value.bytes()
-                && value.timestamp().compareTo(past.latest.timestamp()) < 0;
-        if (repeatsEarlierRound) {
+        boolean isFromEarlierRound = write.spec.conditional()
+                && history.latest != null
+                && history.latest.bytes() == value.bytes()
+                && value.timestamp().compareTo(history.latest.timestamp()) < 0;
+        if (isFromEarlierRound) {
             return;
         }
-        if (isLww() && past.latest != null && !mayBeForgotten(past.latest.timestamp())) {
-            require(
-                    value.timestamp().compareTo(past.latest.timestamp()) >= 0,
+        if (isLww() && history.latest != null && !mayBePurged(history.latest.timestamp())) {
+            check(
+                    value.timestamp().compareTo(history.latest.timestamp()) >= 0,
                     Promise.EVENTS_NEVER_GO_BACK,
-                    "is shown " + write + " of " + key + " after write " + past.latest.bytes());
+                    "is shown " + write + " of " + key + " after write " + history.latest.bytes());
         }
-        past.latest = value;
+        history.latest = value;
     }
 
     /** After a clock is set back, reads may return an expired value again, and so may watches. */
@@ -166,7 +166,7 @@ public final class MirrorJudge {
     /**
      * Whether a write of this age may have been purged, after which an older write that nobody had seen can surface.
      */
-    private boolean mayBeForgotten(HybridTimestamp written) {
+    private boolean mayBePurged(HybridTimestamp written) {
         int keepSeconds = cluster.settings().keepSeconds();
         return keepSeconds > 0 && nowMillis() - written.millis() > keepSeconds * 500L;
     }
@@ -175,73 +175,74 @@ public final class MirrorJudge {
      * Removes the keys that a resync left out. Their values may legitimately return, because a resync can omit a key
      * whose delete had an unknown outcome.
      */
-    void synced() {
-        unnamed.forEach(mirror::remove);
-        unnamed.clear();
+    void onSynced() {
+        awaitingResync.forEach(mirror::remove);
+        awaitingResync.clear();
         startNanos = Math.min(startNanos, cluster.time().nowNanos());
     }
 
     /**
      * Checks that the mirror is as current as a {@code synced} event claims.
      *
-     * @param cameNanos when the follower connected; the event's mark began later
-     * @param sentNanos when the follower polled; the event was created later
+     * @param connectedNanos when the follower connected; the event's mark began later
+     * @param polledNanos when the follower polled; the event was created later
      */
-    void requireSynced(WatchEvent.Synced synced, long cameNanos, long sentNanos) {
-        long endsMillis = WatchId.decode(synced.id(), filter).endsMillis();
-        long byIdNanos = cluster.time().nowNanos() - (nowMillis() - endsMillis + skewMillis() + 1) * MILLI;
-        long beganNanos = Math.max(Math.max(cameNanos, sentNanos - OLDEST_MARK_NANOS), byIdNanos);
-        long beganMillis = nowMillis() - (cluster.time().nowNanos() - beganNanos) / MILLI - 1;
+    void checkSynced(WatchEvent.Synced synced, long connectedNanos, long polledNanos) {
+        long expiredUpToMillis = WatchId.decode(synced.id(), filter).endsMillis();
+        long byIdNanos = cluster.time().nowNanos() - (nowMillis() - expiredUpToMillis + skewMillis() + 1) * MILLI;
+        long markStartNanos = Math.max(Math.max(connectedNanos, polledNanos - MAX_MARK_AGE_NANOS), byIdNanos);
+        long markStartMillis = nowMillis() - (cluster.time().nowNanos() - markStartNanos) / MILLI - 1;
         for (String key : writes.keys()) {
             List<ListedValue> values = mirror.getOrDefault(key, List.of());
             for (ListedValue value : values) {
-                require(
-                        value.expiresMillis() > Math.max(endsMillis, beganMillis - 2 * skewMillis()),
+                check(
+                        value.expiresMillis() > Math.max(expiredUpToMillis, markStartMillis - 2 * skewMillis()),
                         Promise.SYNCED_IS_TRUE,
                         "still has write " + value.bytes() + " of " + key + ", which has ended");
             }
             for (Write write : filter.matches(key) ? writes.of(key) : List.<Write>of()) {
-                if (write.promised && write.endedNanos < beganNanos && isOwed(key, write)) {
-                    require(
-                            values.stream().noneMatch(value -> isReplaced(key, value, write)) && has(key, write),
+                if (write.isGuaranteed && write.endNanos < markStartNanos && mustBeDelivered(key, write)) {
+                    check(
+                            values.stream().noneMatch(value -> isReplaced(key, value, write))
+                                    && accountsFor(key, write),
                             Promise.SYNCED_IS_TRUE,
-                            "has " + shown(key) + " of " + key + " and lacks " + write);
+                            "has " + writeNumbers(key) + " of " + key + " and lacks " + write);
                 }
             }
         }
     }
 
-    private boolean isOwed(String key, Write write) {
-        return write.beganNanos >= startNanos || mirror.containsKey(key);
+    private boolean mustBeDelivered(String key, Write write) {
+        return write.startNanos >= startNanos || mirror.containsKey(key);
     }
 
     private boolean isReplaced(String key, ListedValue value, Write by) {
-        if (value.bytes() == by.number || (!lasts(by) && mayBeForgotten(by.state.maxTimestamp()))) {
+        if (value.bytes() == by.number || (!isPermanentValue(by) && mayBePurged(by.state.maxTimestamp()))) {
             return false;
         }
         if (isLww()) {
             return value.timestamp().compareTo(by.state.maxTimestamp()) < 0;
         }
-        Write shown = writes.of(key).get(value.bytes() - 1);
-        return shown.state != null && replaces(by.state, shown);
+        Write mirrored = writes.of(key).get(value.bytes() - 1);
+        return mirrored.state != null && replaces(by.state, mirrored);
     }
 
     /** Whether the mirror has the write's value, or may lack it because it was deleted, replaced or has expired. */
-    private boolean has(String key, Write write) {
-        if (write.how.deletes() || shown(key).contains(write.number) || mayHaveExpired(write)) {
+    private boolean accountsFor(String key, Write write) {
+        if (write.spec.deletes() || writeNumbers(key).contains(write.number) || mayHaveExpired(write)) {
             return true;
         }
         return writes.of(key).stream()
                 .filter(other -> other != write && !other.refused)
                 .filter(other -> !isLww()
-                        || other.how.deletes()
+                        || other.spec.deletes()
                         || mayHaveExpired(other)
-                        || shown(key).contains(other.number))
+                        || writeNumbers(key).contains(other.number))
                 .anyMatch(other -> other.state == null ? mayBeLater(other, write) : replaces(other.state, write));
     }
 
     private boolean mayBeLater(Write unknown, Write write) {
-        return write.beganNanos - 3 * SimSettings.MAX_SKEW_MILLIS * MILLI < unknown.endedNanos;
+        return write.startNanos - 3 * SimSettings.MAX_SKEW_MILLIS * MILLI < unknown.endNanos;
     }
 
     /**
@@ -259,26 +260,26 @@ public final class MirrorJudge {
         return reported.dot().equals(Dot.NONE) && reported.timestamp().equals(other.maxTimestamp());
     }
 
-    private static boolean lasts(Write write) {
-        return !write.how.deletes() && write.how.ttlMillis() == 0;
+    private static boolean isPermanentValue(Write write) {
+        return !write.spec.deletes() && write.spec.ttlMillis() == 0;
     }
 
     private boolean mayHaveExpired(Write write) {
-        long ageMillis = (cluster.time().nowNanos() - write.beganNanos) / MILLI;
-        return write.how.ttlMillis() > 0 && ageMillis + 2 * skewMillis() + 2 >= write.how.ttlMillis();
+        long ageMillis = (cluster.time().nowNanos() - write.startNanos) / MILLI;
+        return write.spec.ttlMillis() > 0 && ageMillis + 2 * skewMillis() + 2 >= write.spec.ttlMillis();
     }
 
     /** Checks that the mirror equals the merged values of the key's replicas. The cluster must be quiescent. */
-    void requireEqual(String key, List<Sibling> values) {
-        Set<Integer> held = new TreeSet<>();
-        values.forEach(value -> held.add(WatchedWrites.numberOf(value)));
-        boolean isOwed =
-                held.stream().anyMatch(number -> isOwed(key, writes.of(key).get(number - 1)));
-        if (filter.matches(key) && (isOwed || held.isEmpty())) {
-            require(
-                    shown(key).equals(held),
+    void checkConverged(String key, List<Sibling> values) {
+        Set<Integer> stored = new TreeSet<>();
+        values.forEach(value -> stored.add(WatchedWrites.numberOf(value)));
+        boolean mustBeDelivered = stored.stream()
+                .anyMatch(number -> mustBeDelivered(key, writes.of(key).get(number - 1)));
+        if (filter.matches(key) && (mustBeDelivered || stored.isEmpty())) {
+            check(
+                    writeNumbers(key).equals(stored),
                     Promise.MIRROR_BECOMES_EQUAL,
-                    "has " + shown(key) + " of " + key + ", and the replicas have " + held);
+                    "has " + writeNumbers(key) + " of " + key + ", and the replicas have " + stored);
         }
     }
 
@@ -292,14 +293,14 @@ public final class MirrorJudge {
 
     private long skewMillis() {
         return cluster.nodes().stream()
-                .mapToLong(node -> node.clock().largestSkewMillis())
+                .mapToLong(node -> node.clock().maxOffsetMillis())
                 .max()
                 .orElseThrow();
     }
 
-    private void require(boolean kept, Promise promise, String found) {
-        if (!kept) {
-            cluster.broken(new Violation(promise, name + " " + found));
+    private void check(boolean condition, Promise invariant, String violation) {
+        if (!condition) {
+            cluster.reportViolation(new Violation(invariant, name + " " + violation));
         }
     }
 }
