@@ -32,8 +32,8 @@ class Cluster(Nodes):
         await self.until_whole()
 
     async def start(self, node: str) -> None:
-        peers = ",".join(f"{peer}=127.0.0.1:{port}" for peer, port in self._relay_ports.items() if peer != node)
-        await self._launch(node, ["--peers", peers, "--set", f"http.advertised=127.0.0.1:{self._relay_ports[node]}"])
+        peers = ",".join(f"{peer}=localhost:{port}" for peer, port in self._relay_ports.items() if peer != node)
+        await self._launch(node, ["--peers", peers, "--set", f"http.advertised=localhost:{self._relay_ports[node]}"])
 
     async def cut_off(self, node: str) -> None:
         """Holds back all that the node and its peers send each other. Returns once the node has noticed."""

@@ -32,11 +32,11 @@ class SecuredCluster(Nodes):
         self._secrets, self._spare_port = secrets, ports[0]
         self._founders = {node: self._address(node) for node in FOUNDERS}
         # Python and JavaScript prefer the first address that works, so the nodes that come and go are listed first.
-        self.endpoints = ",".join(f"127.0.0.1:{port}" for port in ports)
+        self.endpoints = ",".join(f"localhost:{port}" for port in ports)
         self.permanent_endpoints = ",".join(map(self._address, PERMANENT))
 
     def _address(self, node: str) -> str:
-        return f"127.0.0.1:{self._ports[node]}"
+        return f"localhost:{self._ports[node]}"
 
     def replaceable(self) -> list[str]:
         """Oldest first."""
