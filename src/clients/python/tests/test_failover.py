@@ -387,12 +387,12 @@ def test_the_limit_of_a_response_is_for_each_operation_of_a_batch(mock: Mock) ->
 def test_updates_of_one_client_do_not_collide_on_a_slow_link(mock: Mock) -> None:
     node = mock(slowly("store"))
 
-    async def main() -> list[int]:
+    async def main() -> None:
         async with AsyncKvorum(node.url, timeout=LONG) as kv:
             updates = [kv.update("k", lambda old: old + 1, default=0) for _ in range(3)]
-            return await asyncio.gather(*updates)
+            assert await asyncio.gather(*updates) == [1, 2, 3]
 
-    assert asyncio.run(main()) == [1, 2, 3]
+    asyncio.run(main())
     assert [item["op"] for item in node.items] == ["get", "put"] * 3
 
 
