@@ -136,7 +136,7 @@ final class Release implements AutoCloseable {
     void await(String what, Callable<Boolean> holds) {
         Awaitility.await(what)
                 .atMost(ControlPlane.PATIENCE)
-                .pollInterval(Duration.ofMillis(500))
+                .pollInterval(Duration.ofMillis(200))
                 .pollInSameThread()
                 .until(() -> {
                     kubelet.sync();

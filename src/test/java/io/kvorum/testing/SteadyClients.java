@@ -14,7 +14,7 @@ public final class SteadyClients implements AutoCloseable {
     private static final int CLIENTS = 2;
     private static final int WRITES_PER_KEY = 3;
     /** Leaves CPU time for nodes that are starting. */
-    private static final Duration THINK_TIME = Duration.ofMillis(Coverage.byDepth(200, 50));
+    private static final Duration THINK_TIME = Duration.ofMillis(50);
 
     private final Load load = new Load(Duration.ofMinutes(1));
     private final LastWrites writes = new LastWrites();
