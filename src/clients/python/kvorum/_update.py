@@ -51,6 +51,7 @@ class Update:
         self._pacing = session.update_pacing[key]
         self._turn = _TURN
         self._attempted_at = now()
+        self._function_seconds = 0.0
 
     async def run(self) -> Any:
         value = await self._session.admit(self._retry, self._ticket)
@@ -85,9 +86,9 @@ class Update:
                         raise self._contention_error(error) from None
                     raise
             # A slow function needs a longer turn to win, and waits behind the others for it.
-            if duration > self._turn:
+            if self._function_seconds > self._turn:
                 waiting_since = now()
-            self._turn = max(self._turn, 2 * duration)
+            self._turn = max(self._turn, 2 * self._function_seconds)
             await self._session.runtime.sleep(pause)
 
     def _contention_error(self, conflict: ConditionFailedError) -> ConditionFailedError:
@@ -100,8 +101,10 @@ class Update:
     async def _call_function(self, old: Any) -> Any:
         """Only the function has a time limit, or a client's updates would collide on slow links."""
         turns = self._session.update_turns
-        turns.hold_until(self._key, self._ticket, min(now() + self._turn, self._deadline.time))
+        called_at = now()
+        turns.hold_until(self._key, self._ticket, min(called_at + self._turn, self._deadline.time))
         new = await self._session.runtime.call_application(self._change, old)
+        self._function_seconds = now() - called_at
         turns.hold_until(self._key, self._ticket, self._deadline.time)
         return new
 

@@ -396,6 +396,21 @@ def test_updates_of_one_client_do_not_collide_on_a_slow_link(mock: Mock) -> None
     assert [item["op"] for item in node.items] == ["get", "put"] * 3
 
 
+def test_the_loser_of_a_conflict_keeps_its_place_in_the_queue_on_a_slow_link(mock: Mock) -> None:
+    node = mock(slowly("ok"), FAILED, slowly("ok"))
+    attempts: list[str] = []
+
+    async def main() -> None:
+        async def update(name: str) -> None:
+            await kv.update("k", lambda old: attempts.append(name) or old + 1)
+
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            await asyncio.gather(update("loser"), update("second"), update("third"))
+
+    asyncio.run(main())
+    assert attempts == ["loser", "second", "loser", "third"]
+
+
 def test_a_slow_update_lets_others_pass_and_gets_a_longer_turn_after_a_conflict(mock: Mock) -> None:
     def wait_for_another_update(old: int) -> int:
         kv.update("k", lambda same: same)
