@@ -35,7 +35,7 @@ def rates(context: Any, kind: Any) -> list[dict[str, Any]]:
                 fill(subject, options.keys, options.value_bytes, builds.CONNECTIONS)
             builds.settle(pair, options)
             for load, measured in rounds.items():
-                measured += turns.rounds_of(pair, (load, load), options)
+                measured += turns.rounds_of(pair, load, options)
     return [turns.cell_of([kinds[0].name, "open"], load, measured) for load, measured in rounds.items()]
 
 

@@ -32,19 +32,18 @@ def measure(pair, options, rounds):
     for op in OPS:
         for connections in options.connections:
             load = load_of(options, op, connections)
-            rounds.setdefault(load, []).extend(rounds_of(pair, (load, load), options))
+            rounds.setdefault(load, []).extend(rounds_of(pair, load, options))
 
 
-def rounds_of(pair, loads, options):
+def rounds_of(pair, load, options):
     """Each round measures one right after the other."""
-    load = loads[0]
     names = [subject.name for subject in pair]
     measured = []
     for number in range(1, options.rounds + 1):
         progress(f"{names[0]} and {names[1]} in turn: {load.op} at {load.connections} connections, {number} of {options.rounds}")
         # Who comes second finds the machine as the first one left it, so they take turns in that as well.
         order = (0, 1) if number % 2 else (1, 0)
-        cells = {i: measure_once(pair[i], loads[i], options) for i in order}
+        cells = {i: measure_once(pair[i], load, options) for i in order}
         measured.append([cells[0], cells[1]])
     return measured
 
