@@ -64,7 +64,6 @@ record PaxosMessageHandler(VoteGate voters, PaxosPorts ports) {
             return Optional.of(new Vote.Failed(
                     new KvorumException(FailureCode.OVERLOADED, "Another request for this key may be in progress")));
         }
-        return Optional.ofNullable(voters.refusal(message.voterList(), message.key()))
-                .map(Vote.Failed::new);
+        return voters.refusal(message.voterList(), message.key()).map(Vote.Failed::new);
     }
 }

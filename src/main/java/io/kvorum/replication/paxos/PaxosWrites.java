@@ -19,6 +19,7 @@ import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -64,13 +65,12 @@ final class PaxosWrites {
         boolean isRepeatable = hasId && !request.forwarded();
         int place = replicas.nodes().indexOf(context.settings().self());
         // A replica that is still receiving the key may be unable to finish a round, so another should run it.
-        KvorumException receiving = request.forwarded()
-                ? context.members().readGate().refusal(request.key()).orElse(null)
-                : null;
+        Optional<KvorumException> receiving =
+                request.forwarded() ? context.members().readGate().refusal(request.key()) : Optional.empty();
         List<String> behind =
                 replicas.nodes().subList(place + 1, replicas.nodes().size());
-        if (receiving != null && !responsive(behind).isEmpty()) {
-            return Future.failedFuture(receiving);
+        if (receiving.isPresent() && !responsive(behind).isEmpty()) {
+            return Future.failedFuture(receiving.get());
         }
         if (request.forwarded() || place < 0 || replicas.nodes().size() == 1) {
             return writeHere(request, isRepeatable);

@@ -146,15 +146,16 @@ final class WriteWithoutId implements Change {
 
     /** Each round gives the write a later timestamp, with which it could undo what its caller has written since. */
     private void requireWanted() {
-        String abandoned =
-                request == null ? null : request.abandonment().reason().orElse(null);
-        if (abandoned != null && mayBeWritten()) {
-            throw new KvorumException(
-                    FailureCode.OUTCOME_UNKNOWN, abandoned + ". The write may or may not have been applied");
+        if (request == null) {
+            return;
         }
-        if (abandoned != null) {
+        request.abandonment().reason().ifPresent(reason -> {
+            if (mayBeWritten()) {
+                throw new KvorumException(
+                        FailureCode.OUTCOME_UNKNOWN, reason + ". The write may or may not have been applied");
+            }
             request.abandonment().throwIfAbandoned();
-        }
+        });
     }
 
     private static KvorumException crossed() {

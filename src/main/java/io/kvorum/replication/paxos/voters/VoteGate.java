@@ -14,6 +14,7 @@ import io.kvorum.ring.RingMembers;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -152,16 +153,16 @@ public final class VoteGate {
                 now.members().isMoving() ? now.members().replicas(key) : replicas);
     }
 
-    /** Why this node cannot currently vote on the key under the given list; null if it can. */
-    public KvorumException refusal(String list, String key) {
+    /** Why this node cannot currently vote on the key under the given list; empty if it can. */
+    public Optional<KvorumException> refusal(String list, String key) {
         View now = view();
         if (now == null || !now.list().equals(list)) {
-            return watch.refuse("cannot take part in this request");
+            return Optional.of(watch.refuse("cannot take part in this request"));
         }
         if (!now.hasVote(key)) {
-            return watch.refuse("cannot yet serve conditional writes or linearizable reads for this key");
+            return Optional.of(watch.refuse("cannot yet serve conditional writes or linearizable reads for this key"));
         }
-        return readGate.refusal(key).orElse(null);
+        return readGate.refusal(key);
     }
 
     /** Wraps a response so that its failure names the remedy if the key's voters are lost. */
