@@ -368,9 +368,7 @@ public final class SimNode {
     public <A> void receive(
             BusMessage<A> message, long timeoutMillis, Consumer<Future<A>> onResponse, Runnable onReset) {
         SimProcess incarnation = process;
-        Runnable recordEnd = cluster.isFaultFree() && message instanceof CoordinatorMessages.Write write
-                ? cluster.overlaps().begin(write.request())
-                : () -> {};
+        Runnable recordEnd = cluster.isFaultFree() ? cluster.overlaps().begin(message) : () -> {};
         Consumer<Future<A>> respondAndRecord = onResponse.andThen(response -> recordEnd.run());
         loop.run(() -> incarnation.receive(incarnation.request(message, timeoutMillis), respondAndRecord, onReset));
     }
