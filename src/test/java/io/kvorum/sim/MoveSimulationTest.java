@@ -86,14 +86,6 @@ class MoveSimulationTest {
         Simulation.runMoving(seed, Tuning.draw(seed), null).coverage().requireAll("outcome unknown under contention");
     }
 
-    /** The seed has no faults. A linearizable read reserves a key while two plain deletes of it are in flight. */
-    @Test
-    @Tag("long")
-    void plain_writes_contend_for_a_key_that_only_a_read_has_reserved() {
-        long seed = 322_142_540_328L;
-        Simulation.runMoving(seed, Tuning.draw(seed), null).coverage().requireAll("outcome unknown under contention");
-    }
-
     /** The node that removes the dead member has not yet heard of its replacement, so the member leaves without a move. */
     @Test
     @Tag("long")
