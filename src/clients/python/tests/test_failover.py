@@ -402,7 +402,11 @@ def test_the_loser_of_a_conflict_keeps_its_place_in_the_queue_on_a_slow_link(moc
 
     async def main() -> None:
         async def update(name: str) -> None:
-            await kv.update("k", lambda old: attempts.append(name) or old + 1)
+            def increment(old: int) -> int:
+                attempts.append(name)
+                return old + 1
+
+            await kv.update("k", increment)
 
         async with AsyncKvorum(node.url, timeout=LONG) as kv:
             await asyncio.gather(update("loser"), update("second"), update("third"))
