@@ -1,32 +1,27 @@
-"""One node with far more data than memory: cold reads, the start after a crash, its resident memory, and what it writes."""
+"""One node with far more data than memory: cold reads, the start after a crash, and its resident memory."""
 
 import base64
 import contextlib
 import json
 import random
-import re
 import statistics
-import string
 import subprocess
 import time
 import types
 import urllib.request
-import uuid
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from client import compile_client, java_client
 from generators import Load, timed, wrk_command, wrk_result
 from growth import restart
 from machine import Failure, Server, ended, free_port, run_client, start_client
 from memory import PATIENCE_SECONDS, SEEDS, STEP_SECONDS, Cgroup, limited, peak_mib
 from report import progress, table
 from settling import settle
-from subjects import Kvorum1, java, metric
+from subjects import Kvorum1, java
 
-ROCKS_READS = Path(__file__).resolve().parents[1] / "disk" / "RocksReads.java"
 VALUE_BYTES = 1024
 BATCH_KEYS = 500
 WRITERS = 3
@@ -39,9 +34,6 @@ CACHED_RATE = 500
 LOGGED_KEYS = 25_000
 # The first million keys.
 PART = "key-0000"
-# So many that a block of the table rarely holds one twice.
-DOCUMENTS = 10_000
-WORDS = 2000
 
 # Takes the number of a write, and returns its value as a JSON string.
 Values = Callable[[int], bytes]
@@ -65,11 +57,6 @@ class Confined(Kvorum1):
     def table_bytes(self) -> int:
         return sum(file.stat().st_size for file in self.data().glob("table-*/*"))
 
-    def written_bytes(self) -> int:
-        """All that the process has sent to the disk, as the kernel counts it."""
-        counters = dict(line.split(": ") for line in Path(f"/proc/{self.servers[0].pid}/io").read_text().splitlines())
-        return int(counters["write_bytes"])
-
 
 def random_text(source: random.Random) -> Values:
     """Random bytes in base64, like the encrypted or compressed values of an application."""
@@ -82,35 +69,10 @@ def random_text(source: random.Random) -> Values:
     return value
 
 
-def documents(source: random.Random) -> Values:
-    """Orders in JSON: the same field names, with ids, numbers and words that vary."""
-    words = ["".join(source.choices(string.ascii_lowercase, k=source.randint(3, 9))) for _ in range(WORDS)]
-
-    def text(count: int) -> str:
-        return " ".join(source.choices(words, k=count))
-
-    def order() -> bytes:
-        fields = {
-            "id": str(uuid.UUID(int=source.getrandbits(128))),
-            "created": source.randrange(10**12, 2 * 10**12),
-            "customer": {"name": text(2), "email": f"{text(1)}@{text(1)}.example", "address": text(5)},
-            "items": [{"sku": source.randrange(10**8), "title": text(4), "cents": source.randrange(10**5)} for _ in range(6)],
-            "note": "",
-        }
-        fields["note"] = text(VALUE_BYTES // 4)[: VALUE_BYTES - len(json.dumps(fields))]
-        return json.dumps(json.dumps(fields)).encode()
-
-    orders = [order() for _ in range(DOCUMENTS)]
-    return lambda number: orders[number % DOCUMENTS]
-
-
-VALUES = {"base64": random_text, "json": documents}
-
-
-def put_random(node: Confined, keys: int, count: int, stride: int = 1, values: str = "base64") -> None:
+def put_random(node: Confined, keys: int, count: int, stride: int = 1) -> None:
     """Puts so many of the keys from 1 to `keys`, each `stride` behind the last."""
     seed = next(SEEDS)
-    value = VALUES[values](random.Random(seed))
+    value = random_text(random.Random(seed))
 
     def put(first: int) -> None:
         numbers = range(seed * count + first, seed * count + min(count, first + BATCH_KEYS))
@@ -154,7 +116,7 @@ def whole(result: dict[str, Any]) -> dict[str, Any]:
     return result
 
 
-def cold_reads(subject: Any, keys: int, options: Any) -> float:
+def cold_reads(subject: Confined, keys: int, options: Any) -> float:
     settle(subject, ("GET",), types.SimpleNamespace(**{**vars(options), "keys": keys}))
     rounds = [options.seconds] * options.rounds
     results = [whole(timed(subject, Load("GET", CALLS, keys, VALUE_BYTES), seconds, next(SEEDS))) for seconds in rounds]
@@ -171,21 +133,6 @@ def cached_p99(node: Confined, keys: int, cold_rate: float, options: Any) -> flo
             millis.append(whole(timed(node, cached, options.seconds, next(SEEDS)))["p99_ms"])
             whole(wrk_result(others.communicate(timeout=PATIENCE_SECONDS)[0], cold))
     return float(statistics.median(millis))
-
-
-def rocksdb_alone(node: Confined, keys: int, classes: Path, options: Any) -> float:
-    """It takes the node's place in the cgroup, and has for the page cache what the node's heap took."""
-    server, classpath = node.servers[0], f"{classes}:{options.jar}"
-    run_client(["javac", "-proc:none", "-d", classes, "-cp", classpath, ROCKS_READS], PATIENCE_SECONDS)
-    server.stop()
-    with server.log.open() as log:
-        budget = next(int(mib) << 20 for line in log for mib in re.findall(r"(\d+) MiB for RocksDB", line))
-    rounds = [options.seconds] * (1 + options.rounds)
-    command = ["java", "-Xmx64m", "-cp", classpath, "RocksReads", node.data(), budget, keys, *rounds]
-    rates = run_client(node.cgroup.around(command), STEP_SECONDS).split()
-    server.start()
-    node.await_ready()
-    return statistics.median(map(float, rates[-options.rounds :]))
 
 
 def ready_after_kill(node: Confined, keys: int) -> float:
@@ -227,14 +174,9 @@ def measure(context: Any, node: Confined, tenth: Confined, keys: int) -> None:
 
     note("GiB on disk", node.table_bytes() / 2**30)
     note_peak("the load")
-    classes = compile_client(options.jar, context.stage.directory("client"))
-    by_wrk = note("uniform GET/s, by wrk", cold_reads(node, keys, options))
-    note("p99 ms of a cached GET, beside half as many cold ones", cached_p99(node, keys, by_wrk / 2, options))
-    with java_client(node, 1, classes) as client:
-        by_client = note("uniform GET/s, by the Java client", cold_reads(client, keys, options))
+    cold_rate = note("uniform GET/s", cold_reads(node, keys, options))
+    note("p99 ms of a cached GET, beside half as many cold ones", cached_p99(node, keys, cold_rate / 2, options))
     note_peak("the reads")
-    alone = note("uniform reads/s of RocksDB alone", rocksdb_alone(node, keys, classes, options))
-    note("the Java client's share of that", by_client / alone)
     starts = [(ready_after_kill(node, keys), ready_after_kill(tenth, keys // 10)) for _ in range(options.rounds)]
     note("seconds until ready after kill -9", statistics.median(seconds for seconds, _ in starts))
     note("the same with a tenth of the data", statistics.median(seconds for _, seconds in starts))
@@ -247,41 +189,9 @@ def measure(context: Any, node: Confined, tenth: Confined, keys: int) -> None:
     table(f"One node in {options.memory_mib} MiB with {keys:,} values of 1 KiB", ["figure", "value"], [*map(list, figures.items())])
 
 
-def load_random_keys(context: Any, keys: int) -> None:
-    """Measures write amplification. The ballast file and the compactions that follow the load count too."""
-    options = context.options
-    with limited(options.memory_mib) as cgroup, context.started(Confined.kind("random", cgroup), java_opts=()) as node:
-        server, value_bytes = node.servers[0], keys * VALUE_BYTES
-        begun, cpu_before = time.monotonic(), server.cpu_seconds()
-        put_random(node, keys, keys, SCATTER, options.random_keys)
-        seconds = time.monotonic() - begun
-        node.require_keys(keys)
-        await_compactions(node)
-        if node.written_bytes() == 0:
-            raise Failure(f"the kernel counted no writes to {node.data()}: name a directory on a disk by --data")
-        logged_bytes = metric(node.metrics(), "kvorum_wal_batch_bytes_sum")
-        figures = {
-            "bytes written per byte of value": node.written_bytes() / value_bytes,
-            "of these, records in the log": logged_bytes / value_bytes,
-            "KiB per group commit": logged_bytes / node.fsyncs() / 1024,
-            "bytes on disk per byte of value": node.table_bytes() / value_bytes,
-            "keys loaded/s": keys / seconds,
-            "processor µs per key": (server.cpu_seconds() - cpu_before) * 1e6 / keys,
-            "peak of resident MiB": peak_mib(server.pid),
-        }
-        context.save(figures)
-        figures["uniform GET/s, by wrk"] = cold_reads(node, keys, options)
-        context.save(figures)
-    title = f"One node in {options.memory_mib} MiB, loading {keys:,} {options.random_keys} values of 1 KiB under random keys"
-    table(title, ["figure", "value"], [*map(list, figures.items())])
-
-
 def run(context: Any) -> None:
     options = context.options
     keys = (options.data_mib << 20) // VALUE_BYTES
-    if options.random_keys:
-        load_random_keys(context, keys)
-        return
     with contextlib.ExitStack() as made:
         kinds = [Confined.kind(name, made.enter_context(limited(options.memory_mib))) for name in ("full", "tenth")]
         node, tenth = made.enter_context(context.started_together(kinds, java_opts=()))

@@ -1,10 +1,13 @@
 """The documents of the mode `operations`. Each follows from its rank in key order, so none has to be remembered."""
 
 import array
+import json
 import random
+import string
+import uuid
 from collections.abc import Iterator, Sequence
 
-import disk
+from disk import VALUE_BYTES
 
 PREFIX = "order/"
 # The first half of the keys.
@@ -14,21 +17,44 @@ SEED = 1
 SCATTER = 0x9E3779B97F4A7C15F39CC0605CEDC835
 # Below the nodes' default for limits.batchRecords.
 BATCH = 1000
-# What disk.documents writes before the id of an order, and the length of that id.
+# So many that a block of the table rarely holds one twice.
+ORDERS = 10_000
+WORDS = 2000
+# What `orders` writes before the id of an order, and the length of that id.
 HEAD = b'"{\\"id\\": \\"'
 ID_BYTES = 36
+
+
+def orders(source: random.Random) -> list[bytes]:
+    """Orders in JSON: the same field names, with ids, numbers and words that vary."""
+    words = ["".join(source.choices(string.ascii_lowercase, k=source.randint(3, 9))) for _ in range(WORDS)]
+
+    def text(count: int) -> str:
+        return " ".join(source.choices(words, k=count))
+
+    def order() -> bytes:
+        fields = {
+            "id": str(uuid.UUID(int=source.getrandbits(128))),
+            "created": source.randrange(10**12, 2 * 10**12),
+            "customer": {"name": text(2), "email": f"{text(1)}@{text(1)}.example", "address": text(5)},
+            "items": [{"sku": source.randrange(10**8), "title": text(4), "cents": source.randrange(10**5)} for _ in range(6)],
+            "note": "",
+        }
+        fields["note"] = text(VALUE_BYTES // 4)[: VALUE_BYTES - len(json.dumps(fields))]
+        return json.dumps(json.dumps(fields)).encode()
+
+    return [order() for _ in range(ORDERS)]
 
 
 class Documents:
     """Orders of 1 KiB, whose keys are spread evenly over 128 bits. An order contains its key, so no two are equal."""
 
     def __init__(self, mib: int) -> None:
-        self.count = (mib << 20) // disk.VALUE_BYTES
+        self.count = (mib << 20) // VALUE_BYTES
         self.half = self.count // 2
         self.stride = 2**128 // self.count
         self.prefixes = (HALF.encode(), f"{PREFIX}b/".encode())
-        orders = disk.documents(random.Random(SEED))
-        self.tails = [orders(number)[len(HEAD) + ID_BYTES :] for number in range(disk.DOCUMENTS)]
+        self.tails = [order[len(HEAD) + ID_BYTES :] for order in orders(random.Random(SEED))]
         self.changed = range(0)
 
     def key(self, rank: int) -> bytes:

@@ -85,7 +85,6 @@ QUICK = {
     "growth_keys": [20_000, 100_000],
     "minutes": 1,
     "data_mib": 50,
-    "expiry_seconds": 1,
 }
 
 
@@ -174,12 +173,10 @@ def parser():
     add("--data-mib", type=positive, metavar="N", help="of the values in disk (default: 10240) and operations (default: 1024)")
     add("--application", action="store_true", help="of operations: counts the failed calls of a light application beside them")
     add("--keep", type=Path, metavar="DIR", help="of operations: keeps the loaded data directories there, and starts later runs from them")
-    add("--random-keys", choices=disk.VALUES, help="disk only loads such values under random keys, and counts the bytes that the node writes")
     add("--loops", type=positives, metavar="N,N", help="event loops of the nodes that cores compares (default: 1,3)")
     add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum, for builds, members, startup, vertx-client and heap (default: the same jar), and start, first-minute, own-clients, ycsb and operations")
     add("--ops", type=ops, metavar="A,B", help=f"of own-clients (default: {','.join(own_clients.OPS)}) and of builds and members (default: PUT,GET)")
     add("--only", type=lambda text: text.split(","), metavar="A,B", help="rows of ycsb or operations, in which * matches any text (default: all)")
-    add("--expiry-seconds", type=positive, metavar="N", help="of ycsb: how long keys expire before the rounds, and during them (default: 120)")
     add("--round-trip-ms", type=positive, metavar="N", help="delays all packets, also those of clients, as between zones; needs root (default: plain loopback)")
     add("--profile", action="store_true", help="of ycsb: flight recordings of node1 and of the client for each row, in DIR/profiles of --out")
     add("--node-flags", type=shlex.split, metavar="TEXT", help="of ycsb and first-minute: further JVM flags of Kvorum's nodes, but not of a baseline's")
@@ -216,7 +213,6 @@ DEFAULTS = {
     "baseline": None,
     "ops": list(own_clients.OPS),
     "only": ["*"],
-    "expiry_seconds": 120,
     "round_trip_ms": None,
     "node_flags": [],
     "java_opts": None,

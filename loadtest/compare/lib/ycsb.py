@@ -1,4 +1,4 @@
-"""YCSB A to F, real values, single callers and expiring keys: three nodes of Kvorum and of etcd, each by its own client."""
+"""YCSB A to F, real values and single callers: three nodes of Kvorum and of etcd, each by its own client."""
 
 import contextlib
 import functools
@@ -38,7 +38,7 @@ def run(context: Any) -> None:
             prepare(store, rows, options)
         for row in rows:
             settle_seconds = options.settle * (FIRST_ROW_SETTLES if row is rows[0] else 1)
-            cells = each_alone(stores, row, options) if row.alone else in_turns(stores, row, settle_seconds, options)
+            cells = in_turns(stores, row, settle_seconds, options)
             results.append({"row": row.name, "figure": row.figure, "cells": cells})
             context.save({"rows": results})
             show_row(results[-1])
@@ -68,7 +68,7 @@ def prepare(store: Loaded, rows: list[Row], options: Any) -> None:
     with profiled([store], "start", options):
         for row in (each for measured in rows for each in measured.warm_ups()):
             store.prepare(row, options.keys)
-            if not options.quick and not row.alone:
+            if not options.quick:
                 store.run(row, options.warmup)
 
 
@@ -102,25 +102,6 @@ def warm_up(store: Loaded, row: Row, most_seconds: int, options: Any) -> list[di
             progress(f"{store.name}: warming up with {load.name}, for at most {most_seconds} s")
             until_compilers_rest(store.name, store.processes, functools.partial(run_slice, load), most_seconds)
     return rounds
-
-
-def each_alone(stores: list[Loaded], row: Row, options: Any) -> list[dict[str, Any]]:
-    """All other stores are frozen. The load never pauses, so that the rounds bear the purge of as many keys as they write."""
-    cells = []
-    for store in stores:
-        store.freeze()
-    for store in stores:
-        progress(f"{store.name}: {row.name}, alone for {2 * options.expiry_seconds} s")
-        store.thaw()
-        store.before_turn()
-        cell = cell_of(store, [store.run(row, options.expiry_seconds)])
-        with profiled([store], row.name, options):
-            cell["rounds"] += [store.measure(row, options.expiry_seconds / options.rounds, []) for _ in range(options.rounds)]
-        cells.append(cell)
-        store.freeze()
-    for store in stores:
-        store.thaw()
-    return cells
 
 
 def cell_of(store: Loaded, warm_up_rounds: list[dict[str, Any]]) -> dict[str, Any]:

@@ -1,7 +1,6 @@
 """The stores of the mode ycsb, each with the JVM that loads it through its own client."""
 
 import contextlib
-import signal
 import types
 from collections.abc import Iterator
 from pathlib import Path
@@ -64,15 +63,6 @@ class Loaded:
             if not self.store.leads(self.store.url):
                 self.store.make_leader(self.store.urls.index(self.store.url))
             self.store.compact()
-
-    def freeze(self) -> None:
-        for server in self.store.servers:
-            server.signal(signal.SIGSTOP)
-
-    def thaw(self) -> None:
-        for server in self.store.servers:
-            server.signal(signal.SIGCONT)
-        self.store.await_ready()
 
     @contextlib.contextmanager
     def profiled(self, folder: Path, name: str) -> Iterator[None]:

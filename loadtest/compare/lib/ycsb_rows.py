@@ -18,8 +18,6 @@ class Row:
     # What the ratio compares: per_second, p50_ms or p99_ms.
     figure: str = "per_second"
     value_bytes: int = RECORD_BYTES
-    # Whether the row leaves work behind that would fall into the turn of another store.
-    alone: bool = False
 
     def keys(self, most: int) -> int:
         return max(FEWEST_KEYS, min(most, most * RECORD_BYTES // self.value_bytes))
@@ -53,18 +51,16 @@ ROWS = (
     core("a-cas", "compared", readproportion=0.5, updateproportion=0.5, writeallfields="false"),
     *put_and_get("100b", "ASCII", 100),
     *put_and_get("single", "ASCII", 100, callers=1, figure="p50_ms"),
-    Row("cas-single", "cas", 1, {"ttl": 0}, "p50_ms"),
+    Row("cas-single", "cas", 1, figure="p50_ms"),
     Row("watch-single", "watch", 1, figure="p50_ms"),
     steady("steady", large_rate=0),
     steady("steady-beside-1mb", large_rate=5),
     *put_and_get("1kb-json", "JSON", 1000),
     *put_and_get("10kb-binary", "BINARY", 10_000),
-    *put_and_get("10kb-unicode", "UNICODE", 10_000),
     *put_and_get("30kb-text", "SOURCE", 30_000),
     # Many large values at once would only queue for the same processors.
     *put_and_get("100kb-json", "JSON", 100_000, callers=16),
     *put_and_get("1mb-binary", "BINARY", 1_000_000, callers=4),
-    Row("expiring", "cas", CALLERS, {"ttl": 5}, alone=True),
 )
 
 

@@ -1,4 +1,3 @@
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** One caller's conditional writes, none of which should fail: it creates a key, replaces it three times, and goes on to a new one. */
@@ -8,14 +7,12 @@ final class CompareAndSets implements Round.Call {
     private static final AtomicLong KEYS = new AtomicLong();
 
     private final StoreClient store;
-    private final Duration ttl;
     private String key;
     private String version;
     private int writesLeft;
 
-    CompareAndSets(StoreClient store, Duration ttl) {
+    CompareAndSets(StoreClient store) {
         this.store = store;
-        this.ttl = ttl;
     }
 
     @Override
@@ -26,7 +23,7 @@ final class CompareAndSets implements Round.Call {
             writesLeft = WRITES_PER_KEY;
         }
         try {
-            version = store.compareAndSet(key, version, TEXT, ttl);
+            version = store.compareAndSet(key, version, TEXT);
             writesLeft--;
         } catch (RuntimeException e) {
             // The key's version is unknown now.

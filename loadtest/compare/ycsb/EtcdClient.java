@@ -14,24 +14,15 @@ import io.etcd.jetcd.options.OptionsUtil;
 import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** etcd through jetcd with all its defaults, which make reads linearizable. */
 public final class EtcdClient implements StoreClient {
-    private static final long LEASE_SHARED_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    private record Lease(long id, long grantedNanos) {}
-
     private final Client client;
     private final KV kv;
-    private final AtomicBoolean granting = new AtomicBoolean();
-    private volatile Lease lease;
 
     private EtcdClient(String url) {
         this.client = Client.builder().endpoints(url).build();
@@ -85,7 +76,7 @@ public final class EtcdClient implements StoreClient {
         long deadline = System.nanoTime() + Round.TIMEOUT.toNanos();
         KeyValue current = get(key);
         while (System.nanoTime() - deadline < 0) {
-            Txn attempt = putIfUnchanged(key, current.getModRevision(), change.apply(text(current)), PutOption.DEFAULT);
+            Txn attempt = putIfUnchanged(key, current.getModRevision(), change.apply(text(current)));
             TxnResponse response = Round.await(attempt.Else(Op.get(utf8(key), GetOption.DEFAULT)).commit());
             if (response.isSucceeded()) {
                 return;
@@ -96,34 +87,16 @@ public final class EtcdClient implements StoreClient {
     }
 
     @Override
-    public String compareAndSet(String key, String version, String text, Duration ttl) {
-        PutOption option = ttl.isZero() ? PutOption.DEFAULT : PutOption.builder().withLeaseId(sharedLease(ttl)).build();
+    public String compareAndSet(String key, String version, String text) {
         long revision = version == null ? 0 : Long.parseLong(version);
-        TxnResponse response = Round.await(putIfUnchanged(key, revision, text, option).commit());
+        TxnResponse response = Round.await(putIfUnchanged(key, revision, text).commit());
         Round.require(response.isSucceeded(), "the condition does not hold");
         return Long.toString(response.getHeader().getRevision());
     }
 
-    private Txn putIfUnchanged(String key, long revision, String text, PutOption option) {
+    private Txn putIfUnchanged(String key, long revision, String text) {
         Cmp unchanged = new Cmp(utf8(key), Cmp.Op.EQUAL, CmpTarget.modRevision(revision));
-        return kv.txn().If(unchanged).Then(Op.put(utf8(key), utf8(text), option));
-    }
-
-    /** The writes of a second share a lease, which is etcd at its best. One caller gets the next while the others go on. */
-    private long sharedLease(Duration ttl) {
-        Lease last = lease;
-        long ageNanos = last == null ? Long.MAX_VALUE : System.nanoTime() - last.grantedNanos();
-        boolean usable = ageNanos < ttl.toNanos() / 2;
-        if (ageNanos < LEASE_SHARED_NANOS || (usable && granting.getAndSet(true))) {
-            return last.id();
-        }
-        try {
-            long id = Round.await(client.getLeaseClient().grant(ttl.toSeconds())).getID();
-            lease = new Lease(id, System.nanoTime());
-            return id;
-        } finally {
-            granting.set(false);
-        }
+        return kv.txn().If(unchanged).Then(Op.put(utf8(key), utf8(text), PutOption.DEFAULT));
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.kvorum.api.ListOptions;
 import io.kvorum.api.Value;
 import io.kvorum.api.WriteOptions;
 import java.lang.reflect.Method;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -73,9 +72,9 @@ public final class KvorumClient implements StoreClient {
     }
 
     @Override
-    public String compareAndSet(String key, String version, String text, Duration ttl) {
+    public String compareAndSet(String key, String version, String text) {
         WriteOptions condition = version == null ? WriteOptions.DEFAULT.ifAbsent() : WriteOptions.DEFAULT.ifMatch(version);
-        return kv.put(key, text, ttl.isZero() ? condition : condition.ttl(ttl)).etag();
+        return kv.put(key, text, condition).etag();
     }
 
     @Override

@@ -1,4 +1,3 @@
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -26,9 +25,8 @@ interface StoreClient {
      * Writes if the key has the given version, and returns the new one.
      *
      * @param version null if the key must be absent
-     * @param ttl zero for none
      */
-    String compareAndSet(String key, String version, String text, Duration ttl);
+    String compareAndSet(String key, String version, String text);
 
     /** The listener gets each text that is written under the prefix after this has returned. */
     AutoCloseable watch(String prefix, Consumer<String> listener);

@@ -1,5 +1,3 @@
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,7 +12,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class Values {
     enum Kind {
         ASCII,
-        UNICODE,
         SOURCE,
         JSON,
         BINARY
@@ -22,10 +19,6 @@ final class Values {
 
     /** Several, so that a read of the wrong key shows. */
     private static final int DIFFERENT_VALUES = 8;
-
-    /** Characters of one to four bytes, and some that JSON escapes. */
-    private static final List<String> WORDS =
-            List.of("the", "\"quoted\"", "line\n", "Grüße", "crème", "mañana", "привет", "καλημέρα", "東京", "안녕", "🙂");
 
     private final StoreClient store;
     private final Kind kind;
@@ -43,7 +36,6 @@ final class Values {
         for (int i = 0; i < DIFFERENT_VALUES; i++) {
             switch (kind) {
                 case ASCII -> texts.add(letters(bytes, random));
-                case UNICODE -> texts.add(words(bytes, random));
                 case SOURCE -> texts.add(source(bytes, random));
                 case JSON -> texts.add(document(bytes, random));
                 case BINARY -> {
@@ -70,7 +62,7 @@ final class Values {
 
     private void put(int number) {
         switch (kind) {
-            case ASCII, UNICODE, SOURCE -> store.putText(prefix + number, texts.get(number % DIFFERENT_VALUES));
+            case ASCII, SOURCE -> store.putText(prefix + number, texts.get(number % DIFFERENT_VALUES));
             case JSON -> store.putJson(prefix + number, texts.get(number % DIFFERENT_VALUES));
             case BINARY -> store.putBytes(prefix + number, binaries.get(number % DIFFERENT_VALUES));
         }
@@ -87,17 +79,6 @@ final class Values {
     private static String letters(int bytes, Random random) {
         StringBuilder text = new StringBuilder();
         random.ints(bytes, 'a', 'z' + 1).forEach(text::appendCodePoint);
-        return text.toString();
-    }
-
-    private static String words(int bytes, Random random) {
-        StringJoiner text = new StringJoiner(" ");
-        int written = 0;
-        while (written < bytes) {
-            String word = WORDS.get(random.nextInt(WORDS.size()));
-            text.add(word);
-            written += word.getBytes(UTF_8).length + 1;
-        }
         return text.toString();
     }
 

@@ -1,4 +1,3 @@
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -41,10 +40,7 @@ final class Workloads {
             case "put" -> closedLoop(callers, values(arguments)::putAny);
             case "first-puts" -> closedLoop(callers, unwrittenValues(arguments)::putAny);
             case "get" -> closedLoop(callers, values(arguments)::getAny);
-            case "cas" -> {
-                Duration ttl = Duration.ofSeconds(number(arguments, "ttl"));
-                yield round -> round.closedLoop(callers, () -> new CompareAndSets(store, ttl)).run();
-            }
+            case "cas" -> round -> round.closedLoop(callers, () -> new CompareAndSets(store)).run();
             case "watch" -> round -> watch(round, callers);
             case "steady" -> steady(callers, values(arguments), number(arguments, "rate"), number(arguments, "large_rate"));
             default -> throw new IllegalArgumentException("unknown workload: " + arguments);
