@@ -502,7 +502,8 @@ class RocksTableTest extends TableContract {
         switch (damage) {
             case "flip" -> Files.write(file(name), content);
             case "cut" -> Files.write(file(name), Arrays.copyOf(content, content.length / 2));
-            default -> Files.delete(file(name));
+            // On Windows, a deleted file can keep its name while it is open. A move takes the name away at once.
+            default -> Files.move(file(name), directory.resolve("deleted"));
         }
 
         assertThatThrownBy(() -> verifyFiles(table))
