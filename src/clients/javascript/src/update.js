@@ -51,8 +51,7 @@ export class Update {
     this.#dispatcher = dispatcher;
     this.#request = request;
     this.#deadline = new Deadline(request.timeout ?? dispatcher.cluster.settings.timeout);
-    this.#turn = request.mutex.join(request.key);
-    this.#deadline.setQueue(this.#turn.progress);
+    this.#turn = this.#joinQueue();
     request.ticket.attach({ refuse: () => this.#refused.resolve() });
   }
 
@@ -77,16 +76,26 @@ export class Update {
     }
   }
 
-  /** Only the waits of a first attempt restart default timeouts. Retries could go on for ever. */
+  #joinQueue() {
+    const turn = this.#request.mutex.join(this.#request.key);
+    this.#extendsDeadlines = true;
+    this.#deadline.setQueue(turn.progress);
+    return turn;
+  }
+
+  /**
+   * Only the waits of a turn's first attempt restart default timeouts. Retries could go on for
+   * ever, but an update has few turns, because their limit doubles.
+   */
   #stopExtendingDeadlines() {
     this.#extendsDeadlines = false;
     this.#deadline.setQueue(undefined);
   }
 
   async #awaitTurn() {
-    const { key, mutex, pacing, signal, ticket } = this.#request;
+    const { pacing, signal, ticket } = this.#request;
     if (this.#turn.hasLeft()) {
-      this.#turn = mutex.join(key);
+      this.#turn = this.#joinQueue();
       this.#turnLimit *= 2;
     }
     const readyOrRefused = Promise.race([this.#turn.ready, this.#refused.promise]);

@@ -326,6 +326,24 @@ test('an update whose read has waited long still has time for its function', asy
   assert.equal(await updated, 'new');
 });
 
+test('an overtaken update still has time for conflicts after a long wait in the queue', async (t) => {
+  const advance = stopClock(t);
+  let attempts = 0;
+  const node = await mock(t, ([{ value }]) => {
+    advance(250);
+    return value === 'slow' && attempts < 3 ? problem(412, 'precondition_failed') : 'ok';
+  });
+  const kv = connect(t, [node], { timeout: undefined });
+  const slow = kv.update('k', async () => {
+    attempts++;
+    await others[0];
+    return 'slow';
+  });
+  const others = keys(12).map((value) => kv.update('k', () => value));
+  assert.equal(await slow, 'slow');
+  assert.equal(attempts, 3);
+});
+
 test('a stalled token refresh holds up no call, and is repeated', async (t) => {
   const node = await mock(t);
   const advance = stopClock(t);

@@ -20,7 +20,7 @@ DEFAULT_TIMEOUT: Final[float] = _DefaultTimeout(5)
 
 class Deadline:
     def __init__(self, timeout: float) -> None:
-        self._timeout = timeout
+        self.timeout = timeout
         self._started_at = now()
         self._queued_at = self._started_at
         self._served_at: Callable[[], float] | None = None
@@ -34,7 +34,7 @@ class Deadline:
 
     @property
     def time(self) -> float:
-        return (self.started_at if self._served_at else self._started_at) + self._timeout
+        return (self.started_at if self._served_at else self._started_at) + self.timeout
 
     def remaining(self) -> float:
         return self.time - now()
@@ -43,12 +43,12 @@ class Deadline:
         self._started_at = now()
 
     def restart_at(self, time: float) -> None:
-        if isinstance(self._timeout, _DefaultTimeout):
+        if isinstance(self.timeout, _DefaultTimeout):
             self._started_at = time
 
     def enter_queue(self, served_at: Callable[[], float]) -> None:
         """`served_at` tells when the queue has last moved."""
-        if isinstance(self._timeout, _DefaultTimeout):
+        if isinstance(self.timeout, _DefaultTimeout):
             self._queued_at = now()
             self._served_at = served_at
 

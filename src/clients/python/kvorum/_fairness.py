@@ -105,14 +105,16 @@ class Turns:
                 start = starts_at()
                 if now() >= start:
                     queue.holder = waiter
-                    # The deadline also ends a turn whose holder was interrupted while it left.
-                    queue.held_until = deadline.time
+                    # This ends a turn whose holder was interrupted while it left. The deadline
+                    # would be too early: a holder that has waited long is still at work then.
+                    queue.held_until = now() + deadline.timeout
                     queue.waiters.remove(waiter)
                     self._notify_first(key, queue)
                     return True
+            if not ticket.is_refused:
+                await waiter.changed.wait_for(has_moved, min(start, deadline.time))
             if deadline.remaining() <= 0 or ticket.is_refused:
                 return False
-            await waiter.changed.wait_for(has_moved, min(start, deadline.time))
 
     def _leave(self, key: str, waiter: _Waiter) -> None:
         with self._transport.mutex:

@@ -59,8 +59,7 @@ class Update:
         return value
 
     async def _retry(self) -> Any:
-        waiting_since = now()
-        self._deadline.enter_queue(lambda: self._pacing.served_at)
+        waiting_since = self._enter_queue()
         for attempt in itertools.count():
             try:
                 return await self._session.update_turns.run(
@@ -85,11 +84,17 @@ class Update:
                     if isinstance(error, ConditionFailedError):
                         raise self._contention_error(error) from None
                     raise
-            # A slow function needs a longer turn to win, and waits behind the others for it.
+            # A slow function needs a longer turn to win, and waits behind the others for it. The
+            # turn doubles, so the default timeout restarts for only a few such waits.
             if self._function_seconds > self._turn:
-                waiting_since = now()
+                waiting_since = self._enter_queue()
             self._turn = max(self._turn, 2 * self._function_seconds)
             await self._session.runtime.sleep(pause)
+
+    def _enter_queue(self) -> float:
+        """Returns the time that orders this update behind all that wait now."""
+        self._deadline.enter_queue(lambda: self._pacing.served_at)
+        return now()
 
     def _contention_error(self, conflict: ConditionFailedError) -> ConditionFailedError:
         return ConditionFailedError(
@@ -102,10 +107,11 @@ class Update:
         """Only the function has a time limit, or a client's updates would collide on slow links."""
         turns = self._session.update_turns
         called_at = now()
-        turns.hold_until(self._key, self._ticket, min(called_at + self._turn, self._deadline.time))
+        turn = max(_TURN, min(self._turn, self._deadline.remaining()))
+        turns.hold_until(self._key, self._ticket, called_at + turn)
         new = await self._session.runtime.call_application(self._change, old)
         self._function_seconds = now() - called_at
-        turns.hold_until(self._key, self._ticket, self._deadline.time)
+        turns.hold_until(self._key, self._ticket, now() + self._timeout)
         return new
 
     async def _attempt(self, has_turn: bool) -> Any:

@@ -15,10 +15,14 @@ from kvorum._fairness import UpdatePacing
 from kvorum._time import now
 
 
-def slow_down(node: MockNode, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Makes each request take half a second by the clock of the client's queues."""
-    for module in "batcher", "deadline", "key_order", "runtime":
-        monkeypatch.setattr(f"kvorum._{module}.now", lambda: now() + len(node.batches) / 2)
+def slow_down(node: MockNode, monkeypatch: pytest.MonkeyPatch, seconds: float = 0.5) -> None:
+    """Makes each request take this long by the clock of the client's queues."""
+    for module in "batcher", "deadline", "fairness", "key_order", "runtime", "update":
+        monkeypatch.setattr(f"kvorum._{module}.now", lambda: now() + len(node.batches) * seconds)
+
+
+def increment(old: int) -> int:
+    return old + 1
 
 
 def test_a_burst_of_ten_thousand_travels_in_batches(mock: Mock) -> None:
@@ -376,6 +380,44 @@ def test_a_read_follows_the_last_part_of_an_earlier_batch_however_long_that_take
     node = mock("store")
     slow_down(node, monkeypatch)
     asyncio.run(main())
+
+
+def test_an_overtaken_update_waits_for_its_retry_while_the_queue_moves(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def main() -> None:
+        async def increment_once_overtaken(old: int) -> int:
+            await others[0]
+            return old + 1
+
+        async with AsyncKvorum(node.url) as kv:
+            slow = asyncio.create_task(kv.update("k", increment_once_overtaken, default=0))
+            others = [asyncio.create_task(kv.update("k", increment, default=0)) for _ in range(12)]
+            assert await slow == 13
+
+    node = mock("store")
+    slow_down(node, monkeypatch, 0.25)
+    asyncio.run(main())
+
+
+def test_updates_that_time_out_in_their_queue_do_not_collide(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def main() -> list[Any]:
+        async def increment_after_yielding(old: int) -> int:
+            await asyncio.sleep(0)
+            return old + 1
+
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            updates = [kv.update("k", increment_after_yielding, default=0) for _ in range(10)]
+            return await asyncio.gather(*updates, return_exceptions=True)
+
+    node = mock("store")
+    slow_down(node, monkeypatch, 0.4 * LONG)
+    results = asyncio.run(main())
+    assert results[:2] == [1, 2]
+    assert all("timed out behind this client's other" in str(error) for error in results[2:])
+    assert [item["op"] for item in node.items] == ["get", "put"] * 2
 
 
 def test_a_loop_of_updates_pauses_for_rivals_and_longer_after_conflicts() -> None:

@@ -1,5 +1,6 @@
 """Signal handlers and finalizers, at each point of a call where the interpreter can run them."""
 
+import gc
 import itertools
 import signal
 import sys
@@ -55,6 +56,8 @@ def at_each_point(
             sys.setprofile(None)
             handler(key)
 
+    # The finalizer of an earlier test's client would swallow the interrupt too.
+    gc.collect()
     for number in itertools.count():
         key = str(number)
         sys.setprofile(profile)
