@@ -3992,7 +3992,8 @@ var Update = class {
     this.#dispatcher = dispatcher;
     this.#request = request;
     this.#deadline = new Deadline(request.timeout ?? dispatcher.cluster.settings.timeout);
-    this.#turn = this.#joinQueue();
+    this.#turn = request.mutex.join(request.key);
+    this.#deadline.setQueue(this.#turn.progress);
     request.ticket.attach({ refuse: () => this.#refused.resolve() });
   }
   /**
@@ -4015,28 +4016,22 @@ var Update = class {
       this.#turn.leave();
     }
   }
-  #joinQueue() {
-    const turn = this.#request.mutex.join(this.#request.key);
-    this.#extendsDeadlines = true;
-    this.#deadline.setQueue(turn.progress);
-    return turn;
-  }
-  /**
-   * Only the waits of a turn's first attempt restart default timeouts. Retries could go on for
-   * ever, but an update has few turns, because their limit doubles.
-   */
+  /** The requests of a retry restart no default timeout, or retries could go on for ever. */
   #stopExtendingDeadlines() {
     this.#extendsDeadlines = false;
     this.#deadline.setQueue(void 0);
   }
   async #awaitTurn() {
-    const { pacing, signal, ticket } = this.#request;
-    if (this.#turn.hasLeft()) {
-      this.#turn = this.#joinQueue();
+    const { key, mutex, pacing, signal, ticket } = this.#request;
+    const wasOvertaken = this.#turn.hasLeft();
+    if (wasOvertaken) {
+      this.#turn = mutex.join(key);
       this.#turnLimit *= 2;
+      this.#deadline.setQueue(this.#turn.progress);
     }
     const readyOrRefused = Promise.race([this.#turn.ready, this.#refused.promise]);
     const isReady = await this.#deadline.wait(readyOrRefused, { signal });
+    if (wasOvertaken) this.#stopExtendingDeadlines();
     if (ticket.refusal) throw ticket.refusal;
     if (!isReady)
       throw new UnavailableError(
