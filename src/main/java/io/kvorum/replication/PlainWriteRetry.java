@@ -33,10 +33,12 @@ import java.util.Objects;
 final class PlainWriteRetry {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
+    private final Hints hints;
 
-    PlainWriteRetry(ReplicationSettings settings, ReplicationPorts ports) {
+    PlainWriteRetry(ReplicationSettings settings, ReplicationPorts ports, Hints hints) {
         this.settings = settings;
         this.ports = ports;
+        this.hints = hints;
     }
 
     /**
@@ -84,7 +86,10 @@ final class PlainWriteRetry {
         return new Window(chosen, window.to());
     }
 
-    /** Has a majority durably record that it will promise no ballot up to the timestamp. */
+    /**
+     * Has a majority durably record that it will promise no ballot up to the timestamp. A replica that misses this
+     * barrier gets a hint, because a retry that fails sends no write that would make the replicas alike again.
+     */
     private Future<Void> storeBarrier(WriteRequest request, HybridTimestamp timestamp, Quorum majority) {
         Record barrier = Record.of(request.key(), Versioned.barringRoundsUpTo(timestamp));
         WriteTally tally = new WriteTally(majority);
@@ -99,6 +104,9 @@ final class PlainWriteRetry {
                             tally.acked(node);
                         } else {
                             tally.failed(node);
+                            if (ReplicaFailures.needsHint(stored.cause())) {
+                                hints.add(node, barrier);
+                            }
                         }
                         if (ReplicaFailures.isReserved(stored.cause())) {
                             barrierStored.tryFail(stored.cause());

@@ -64,7 +64,7 @@ final class WritePath {
         this.hints = hints;
         this.reads = reads;
         this.forwarder = forwarder;
-        this.retries = new PlainWriteRetry(settings, ports);
+        this.retries = new PlainWriteRetry(settings, ports, hints);
         this.quota = new QuotaCheck(settings, ports, reads, layout);
         this.fanOut = new WriteFanOut(settings, ports);
     }

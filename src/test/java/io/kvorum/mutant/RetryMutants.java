@@ -155,6 +155,11 @@ final class RetryMutants {
                             SCHEDULES
                                     + "retry_that_races_a_take_with_an_earlier_timestamp_does_not_resurrect_the_value",
                             "a take must come inside the repeat"),
+            Mutant.of("barrier-not-hinted", "A replica that misses the barrier of a retry never gets it.")
+                    .in("replication/PlainWriteRetry.java", "hints.add(node, barrier);", "")
+                    .caughtByTest(
+                            SCHEDULES + "barrier_of_a_refused_retry_reaches_the_replicas_that_were_full",
+                            "the retry must fail, and nobody must read or write the key again"),
             Mutant.of(
                             "round-repeats-plain-write",
                             "A round applies a plain write whose first attempt it may have found.")

@@ -137,7 +137,7 @@ public final class HintedHandoff implements Hints {
         targets.forEach((node, target) -> {
             Hint hint = target.queue.find(key);
             if (hint != null) {
-                hints.put(node, hint.versioned().maxTimestamp());
+                hints.put(node, hint.versioned().latest());
             }
         });
         return hints;

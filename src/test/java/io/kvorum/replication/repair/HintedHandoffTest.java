@@ -18,9 +18,12 @@ import io.kvorum.testing.RecordedEvents;
 import io.kvorum.testing.Versions;
 import io.kvorum.testing.VirtualTime;
 import io.kvorum.version.ConflictPolicy;
+import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
+import io.kvorum.version.Versioned;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -363,6 +366,16 @@ class HintedHandoffTest {
         assertThat(hintedHandoff.waiting("node3")).isEqualTo(2);
         assertThat(dropped).containsExactly("node2", "node2");
         assertThat(hintedHandoff.hintsOf("key-1")).containsOnlyKeys("node3");
+    }
+
+    @Test
+    void hint_of_a_barrier_has_the_timestamp_of_the_write_that_it_announces() {
+        HintedHandoff hintedHandoff = hintedHandoff(10);
+        HybridTimestamp announced = HybridTimestamp.ofMillis(1_000);
+
+        hintedHandoff.add("node2", Record.of("key", Versioned.barringRoundsUpTo(announced)));
+
+        assertThat(hintedHandoff.hintsOf("key")).isEqualTo(Map.of("node2", announced));
     }
 
     @Test

@@ -35,6 +35,9 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class RetrySchedulesTest {
     private static final long WINDOW_MILLIS = 100;
+    /** By this time, the anti-entropy that follows a start has ended, and repairs nothing in a hint's place. */
+    private static final long FIRST_ANTI_ENTROPY_MILLIS = 60_000;
+
     private static final Tuning WITH_RETRIES = Tuning.NONE.asIfLarge();
 
     private final PaxosScript script = new PaxosScript(WITH_RETRIES);
@@ -297,6 +300,77 @@ class RetrySchedulesTest {
         copies.release();
 
         assertThat(retry.awaitResult().isWritten()).isTrue();
+    }
+
+    /** Leaves a retry's barrier on replica a alone, because the other disks are full. Returns the state of a. */
+    private Versioned refuseRetryForLackOfSpace() {
+        script.advance(FIRST_ANTI_ENTROPY_MILLIS);
+        List.of(b, c).forEach(full -> full.disk().setCapacity(full.disk().usedBytes()));
+        // This write still fits into the preallocated log, and shows the nodes that no space is left.
+        script.call(a, RegisterOperation.put("before"));
+
+        assertThat(send(a, RegisterOperation.put("refused"), windowFromNow(id("shop")))
+                        .isWritten())
+                .isFalse();
+        assertThat(script.distinctStates()).hasSize(2);
+        return script.stateAt(a);
+    }
+
+    private void freeDiskSpace() {
+        List.of(b, c).forEach(full -> full.disk().setCapacity(Long.MAX_VALUE));
+    }
+
+    @Test
+    void barrier_of_a_refused_retry_reaches_the_replicas_that_were_full() {
+        Versioned withBarrier = refuseRetryForLackOfSpace();
+
+        freeDiskSpace();
+
+        script.await("the hints", () -> script.distinctStates().equals(List.of(withBarrier)));
+        assertEveryMajorityReads("before");
+    }
+
+    @Test
+    void barrier_whose_hint_a_crash_lost_is_repaired_after_the_restart() {
+        Versioned withBarrier = refuseRetryForLackOfSpace();
+        a.kill();
+
+        freeDiskSpace();
+        script.start(a);
+
+        script.await("anti-entropy", () -> script.distinctStates().equals(List.of(withBarrier)));
+        assertEveryMajorityReads("before");
+    }
+
+    @Test
+    void barrier_that_arrives_after_a_purge_is_purged_too() {
+        Record barrier = Record.of(
+                PaxosScript.KEY,
+                Versioned.barringRoundsUpTo(refuseRetryForLackOfSpace().latest()));
+        freeDiskSpace();
+        script.call(a, RegisterOperation.DELETE);
+        script.await("the purge", () -> script.distinctStates().equals(List.of(Versioned.empty())));
+
+        assertThat(script.deliverLateCopy(b, barrier)).isEmpty();
+
+        assertThat(script.stateAt(b)).isEqualTo(barrier.versioned());
+        script.await("the second purge", () -> script.distinctStates().equals(List.of(Versioned.empty())));
+    }
+
+    @Test
+    void barrier_that_arrives_after_a_round_changes_nothing() {
+        Record barrier = Record.of(
+                PaxosScript.KEY,
+                Versioned.barringRoundsUpTo(refuseRetryForLackOfSpace().latest()));
+        freeDiskSpace();
+        script.await("the hints", () -> script.distinctStates().size() == 1);
+        assertThat(script.call(x, RegisterOperation.TAKE).value()).isEqualTo("before");
+        Versioned taken = script.stateAt(b);
+
+        script.deliverLateCopy(b, barrier);
+
+        assertThat(script.stateAt(b)).isEqualTo(taken);
+        assertEveryMajorityReads(null);
     }
 
     @Test
