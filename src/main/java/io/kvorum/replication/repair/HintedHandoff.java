@@ -131,13 +131,16 @@ public final class HintedHandoff implements Hints {
         return target == null ? 0 : target.queue.bytes();
     }
 
-    /** The timestamp of each waiting hint for a key, by the node that the hint is for. */
+    /**
+     * The timestamp of each undelivered write of a key, by the node that the hint is for. A retry's barrier is left
+     * out, or an operator would expect a write that was refused.
+     */
     public Map<String, HybridTimestamp> hintsOf(String key) {
         Map<String, HybridTimestamp> hints = new TreeMap<>();
         targets.forEach((node, target) -> {
             Hint hint = target.queue.find(key);
-            if (hint != null) {
-                hints.put(node, hint.versioned().latest());
+            if (hint != null && hint.versioned().wasWritten()) {
+                hints.put(node, hint.versioned().maxTimestamp());
             }
         });
         return hints;

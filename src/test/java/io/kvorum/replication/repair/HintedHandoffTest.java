@@ -23,7 +23,6 @@ import io.kvorum.version.Record;
 import io.kvorum.version.Versioned;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -369,13 +368,13 @@ class HintedHandoffTest {
     }
 
     @Test
-    void hint_of_a_barrier_has_the_timestamp_of_the_write_that_it_announces() {
+    void barrier_waits_as_a_hint_but_is_no_undelivered_write() {
         HintedHandoff hintedHandoff = hintedHandoff(10);
-        HybridTimestamp announced = HybridTimestamp.ofMillis(1_000);
 
-        hintedHandoff.add("node2", Record.of("key", Versioned.barringRoundsUpTo(announced)));
+        hintedHandoff.add("node2", Record.of("key", Versioned.barringRoundsUpTo(HybridTimestamp.ofMillis(1_000))));
 
-        assertThat(hintedHandoff.hintsOf("key")).isEqualTo(Map.of("node2", announced));
+        assertThat(hintedHandoff.waiting("node2")).isEqualTo(1);
+        assertThat(hintedHandoff.hintsOf("key")).isEmpty();
     }
 
     @Test
