@@ -19,7 +19,7 @@ final class VersionMutants {
                     .caughtBySeed(3, Promise.NO_DELETE_UNDONE),
             Mutant.of("merge-drops-attributes", "A merge leaves out the key's attributes of the other side.")
                     .in(VERSIONED, "attributes.merge(other.attributes),", "attributes,")
-                    .caughtBySeed(1, Promise.ATTRIBUTES_STAY),
+                    .caughtBySeed(3, Promise.ATTRIBUTES_STAY),
             Mutant.of("context-ignored", "A write replaces nothing of what its client had seen.")
                     .in(VERSIONED, "covered != null ? covered : coversAll ?", "coversAll ?")
                     .caughtBySeed(3, Promise.NO_DELETE_UNDONE),
