@@ -128,11 +128,16 @@ final class Simulation {
         return faults(seed, settings(seed));
     }
 
-    /** Derives the fault schedule from a seed and its tuning. Only tuned seeds can get a {@link LargeCluster}. */
+    /** Derives the fault schedule from a seed and its tuning. Only tuned seeds can get a {@link LargeCluster} or opposite skews. */
     static List<Fault> faults(long seed, Tuning tuning) {
-        return LargeCluster.isDrawn(seed, tuning)
-                ? LargeCluster.draw(seed, settings(seed)).faults()
-                : faults(seed);
+        if (LargeCluster.isDrawn(seed, tuning)) {
+            return LargeCluster.draw(seed, settings(seed)).faults();
+        }
+        List<Fault> faults = faults(seed);
+        if (!tuning.equals(Tuning.NONE) && seed % 17 == 12) {
+            faults.addAll(Fault.oppositeSkews(settings(seed).durationMillis()));
+        }
+        return faults;
     }
 
     private static List<Fault> faults(long seed, SimSettings settings) {

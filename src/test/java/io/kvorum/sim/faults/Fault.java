@@ -105,6 +105,17 @@ public record Fault(Kind kind, long atMillis, long durationMillis, int node, int
     }
 
     /**
+     * Sets one clock as far ahead and another as far behind as a skew goes, for the middle half of a run. Only such a pair makes a replica
+     * refuse a timestamp, and 300 random schedules do not always have one.
+     */
+    public static List<Fault> oppositeSkews(long runMillis) {
+        // A skew lasts four times its fault's duration.
+        return List.of(
+                new Fault(Kind.CLOCK_SKEW, runMillis / 4, runMillis / 8, 0, 0, 999),
+                new Fault(Kind.CLOCK_SKEW, runMillis / 4, runMillis / 8, 1, 1, 0));
+    }
+
+    /**
      * Draws a schedule with extra faults that stress Paxos and voter lists. It has no rollbacks, which would make an acceptor forget its
      * promises, and leaves at least one disk intact.
      */
