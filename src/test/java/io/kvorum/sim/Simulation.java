@@ -128,7 +128,10 @@ final class Simulation {
         return faults(seed, settings(seed));
     }
 
-    /** Derives the fault schedule from a seed and its tuning. Only tuned seeds can get a {@link LargeCluster} or opposite skews. */
+    /**
+     * Derives the fault schedule from a seed and its tuning. Only tuned seeds can get a {@link LargeCluster}, or extra faults for the paths
+     * that 300 random schedules can miss. The remainders were chosen to leave regression seeds unchanged.
+     */
     static List<Fault> faults(long seed, Tuning tuning) {
         if (LargeCluster.isDrawn(seed, tuning)) {
             return LargeCluster.draw(seed, settings(seed)).faults();
@@ -136,6 +139,9 @@ final class Simulation {
         List<Fault> faults = faults(seed);
         if (!tuning.equals(Tuning.NONE) && seed % 17 == 12) {
             faults.addAll(Fault.oppositeSkews(settings(seed).durationMillis()));
+        }
+        if (tuning.diskPercent() > 0 && seed % 5 == 2) {
+            faults.addAll(Fault.slowDisks(settings(seed)));
         }
         return faults;
     }

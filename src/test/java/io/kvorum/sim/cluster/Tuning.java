@@ -35,7 +35,8 @@ import java.util.Random;
  *
  * <p>One tuned seed in nineteen of {@code SimulationTest} has 8 to 12 nodes in three zones ({@code LargeCluster}), with room for about four
  * hints each. One node or a whole zone is down, paused or partitioned until the clients have finished. Members do not change in these
- * seeds. One in seventeen of the others has two clocks that differ by more than {@code clock.maxSkewMs}.
+ * seeds. Of the others, one in seventeen has two clocks that differ by more than {@code clock.maxSkewMs}, and one in five with the disk
+ * engine has slow disks on all founders.
  *
  * <p>{@code -Dsim.tuned=false} disables tuning. Only in tuned runs do requests wait for nodes that have just started.
  *

@@ -7,6 +7,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import java.util.stream.IntStream;
 
 /**
  * One entry of a fault schedule, which {@link FaultInjector} injects and later heals. Its string form is part of the trace hash.
@@ -106,13 +107,21 @@ public record Fault(Kind kind, long atMillis, long durationMillis, int node, int
 
     /**
      * Sets one clock as far ahead and another as far behind as a skew goes, for the middle half of a run. Only such a pair makes a replica
-     * refuse a timestamp, and 300 random schedules do not always have one.
+     * refuse a timestamp.
      */
     public static List<Fault> oppositeSkews(long runMillis) {
         // A skew lasts four times its fault's duration.
         return List.of(
                 new Fault(Kind.CLOCK_SKEW, runMillis / 4, runMillis / 8, 0, 0, 999),
                 new Fault(Kind.CLOCK_SKEW, runMillis / 4, runMillis / 8, 1, 1, 0));
+    }
+
+    /** Slows every founder's disk a little, for the middle half of a run. The disk engine's table fails only on a slow disk. */
+    public static List<Fault> slowDisks(SimSettings settings) {
+        long runMillis = settings.durationMillis();
+        return IntStream.range(0, settings.nodes())
+                .mapToObj(node -> new Fault(Kind.SLOW_DISK, runMillis / 4, runMillis / 2, node, node, 5))
+                .toList();
     }
 
     /**
