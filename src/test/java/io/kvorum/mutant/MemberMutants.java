@@ -51,7 +51,7 @@ final class MemberMutants {
                             "cluster/MemberEntry.java",
                             "PRECEDENCE.compare(this, other) >= 0",
                             "PRECEDENCE.compare(this, other) <= 0")
-                    .caughtBySeed(9, Promise.CHANGES_OF_MEMBERS_STAY),
+                    .caughtBySeed(9, Promise.SERVES_AGAIN),
             Mutant.of("gate-open-before-the-ranges", "A node answers reads of ranges that it has not received.")
                     .in(TRANSFER, "            readGate.close(held, settledEpoch);\n", "")
                     .caughtByTest(
