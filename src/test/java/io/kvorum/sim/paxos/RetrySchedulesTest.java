@@ -316,6 +316,10 @@ class RetrySchedulesTest {
         return script.stateAt(a);
     }
 
+    private static Record barrierIn(Versioned state) {
+        return Record.of(PaxosScript.KEY, Versioned.barringRoundsUpTo(state.latest()));
+    }
+
     private void freeDiskSpace() {
         List.of(b, c).forEach(full -> full.disk().setCapacity(Long.MAX_VALUE));
     }
@@ -344,9 +348,7 @@ class RetrySchedulesTest {
 
     @Test
     void barrier_that_arrives_after_a_purge_is_purged_too() {
-        Record barrier = Record.of(
-                PaxosScript.KEY,
-                Versioned.barringRoundsUpTo(refuseRetryForLackOfSpace().latest()));
+        Record barrier = barrierIn(refuseRetryForLackOfSpace());
         freeDiskSpace();
         script.call(a, RegisterOperation.DELETE);
         script.await("the purge", () -> script.distinctStates().equals(List.of(Versioned.empty())));
@@ -359,9 +361,7 @@ class RetrySchedulesTest {
 
     @Test
     void barrier_that_arrives_after_a_round_changes_nothing() {
-        Record barrier = Record.of(
-                PaxosScript.KEY,
-                Versioned.barringRoundsUpTo(refuseRetryForLackOfSpace().latest()));
+        Record barrier = barrierIn(refuseRetryForLackOfSpace());
         freeDiskSpace();
         script.await("the hints", () -> script.distinctStates().size() == 1);
         assertThat(script.call(x, RegisterOperation.TAKE).value()).isEqualTo("before");
