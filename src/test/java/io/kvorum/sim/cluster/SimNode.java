@@ -70,6 +70,8 @@ public final class SimNode {
     private SimLoop loop;
     /** The upper bound of the extra latency of a slow disk; 0 for a healthy one. */
     private long extraDiskNanos;
+    /** The fixed extra latency of a throttled disk; 0 for a healthy one. */
+    private long throttleNanos;
     /** This node's own memory limits, or null to use those of the cluster's {@link Tuning}. */
     private MemorySettings memoryOverride;
 
@@ -288,7 +290,7 @@ public final class SimNode {
     }
 
     private long drawDiskLatencyNanos() {
-        long base = MIN_DISK_NANOS + random.nextInt(DISK_JITTER_NANOS);
+        long base = throttleNanos + MIN_DISK_NANOS + random.nextInt(DISK_JITTER_NANOS);
         return extraDiskNanos == 0 ? base : base + (long) (random.nextDouble() * extraDiskNanos);
     }
 
@@ -481,6 +483,11 @@ public final class SimNode {
     /** Adds a random latency of up to this much to each disk operation. 0 heals the disk. */
     public void slowDisk(long nanos) {
         extraDiskNanos = nanos;
+    }
+
+    /** Adds exactly this latency to each disk operation. 0 heals the disk. */
+    public void throttleDisk(long nanos) {
+        throttleNanos = nanos;
     }
 
     /** Replaces the disk with an empty one. The node must be down. */
