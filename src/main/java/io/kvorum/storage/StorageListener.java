@@ -54,6 +54,12 @@ public interface StorageListener {
     /** The scrub has found a damaged file, which a {@link #notice} describes. */
     default void scrubFoundDamage() {}
 
+    /**
+     * A read, a compaction or the scrub has found the table corrupt, which an I/O error never proves. The store goes on
+     * serving what it can read. Called at most once, with the message of the {@link #notice} that reports the damage.
+     */
+    default void tableDamaged(String message) {}
+
     /** The scrub has checked all files, whether or not they were intact. */
     default void scrubCompleted() {}
 }
