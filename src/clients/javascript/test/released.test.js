@@ -1,6 +1,7 @@
-// The surface of releases 0.6.0 and 0.7.0. Programs depend on all of it, so nothing here may be removed.
+// The surface of releases 0.6.0 to 0.8.0. Programs depend on all of it, so nothing here may be removed.
 // The linter type-checks this file against the declarations, which pins the released types too.
-// hosts.test.js and types/ pin what 0.7.0 added for CommonJS and for typed values.
+// hosts.test.js and types/ pin what 0.7.0 added for CommonJS and for typed values. 0.8.0 added no
+// name, but follows the global fetch again; hosts.test.js pins that for its dispatcher too.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -115,6 +116,15 @@ test('the settings remain', async (t) => {
   ]) {
     assert.throws(() => connect(t, [node], file), /ENOENT/);
   }
+});
+
+test('a replaced global fetch is followed, unless the setting fetch names another', async (t) => {
+  const node = await mock(t);
+  const [following, bypassing] = [connect(t, [node]), connect(t, [node], { fetch })];
+  const builtIn = fetch;
+  t.after(() => (globalThis.fetch = builtIn));
+  globalThis.fetch = async () => Response.json({ key: 'k', value: 'mocked' });
+  assert.deepEqual([await following.get('k'), await bypassing.get('k')], ['mocked', 1]);
 });
 
 test('the methods keep their options, requests and results', async (t) => {
