@@ -608,6 +608,7 @@ var Call = class {
    * @type {(() => void) | undefined}
    */
   onFailedAttempt;
+  #cluster;
   /** @type {Deferred<Result>} */
   #result = new Deferred();
   /** @type {Stage | undefined} */
@@ -627,6 +628,7 @@ var Call = class {
    * @param {CallOptions} options
    */
   constructor(cluster, { operation, path, part }, { timeout, signal }) {
+    this.#cluster = cluster;
     this.operation = operation;
     this.path = path;
     this.part = part;
@@ -695,10 +697,10 @@ var Call = class {
     this.isDone = true;
     this.#cancelTimer();
     for (const cleanup of this.#cleanups) cleanup();
-    const { error } = result;
-    this.#result.resolve(
-      error && this.write?.isInDoubt ? { error: toUnknownOutcome(error) } : result
-    );
+    let { error } = result;
+    if (error && !this.isQueued) error = this.#cluster.explain(error);
+    if (error && this.write?.isInDoubt) error = toUnknownOutcome(error);
+    this.#result.resolve(error ? { error } : result);
     this.#stage?.remove(this);
     this.deadline.setQueue(void 0);
     this.onDone?.();
@@ -1203,6 +1205,7 @@ var Token = class {
 };
 
 // src/cluster.js
+var HOOK_ADVICE = "Requests go through the application's global fetch or its dispatcher, which may be a proxy. To bypass it, create the client with { direct: true }";
 var Cluster = class {
   #lifetime = new AbortController();
   #requestIdPrefix = "";
@@ -1243,6 +1246,17 @@ var Cluster = class {
     };
     const cancelTimer = startTimer(delay, fire, { ref: false });
     const removeListener = onAbort(this.signal, cancelTimer);
+  }
+  /**
+   * Adds advice to a failure that a hook in fetch may have caused.
+   * @param {import('./errors.js').KvorumError} error
+   */
+  explain(error) {
+    const Outage = [UnavailableError, UnknownOutcomeError].find((type) => error instanceof type);
+    if (!Outage || isProblem(error.problem) || error.code === "aborted") return error;
+    if (!this.endpoints.some(({ url }) => this.transport.usesHook?.(url))) return error;
+    const options = error.cause ? { cause: error.cause } : void 0;
+    return new Outage(`${error.message}. ${HOOK_ADVICE}`, error.problem, options);
   }
   async close() {
     this.#lifetime.abort(closedError());
@@ -1386,13 +1400,14 @@ var KeyQueue = class {
   #progress = new ChainedProgress();
   #maxWrites;
   #onEmpty;
+  #nextPosition = 0;
   /**
    * The calls at the head. They precede all that wait.
    * @type {Map<Call, Slot>}
    */
   #running = /* @__PURE__ */ new Map();
   /**
-   * A read that passes failing writes keeps its place here, ahead of later writes.
+   * A read that passes running writes keeps its place here, ahead of later writes.
    * @type {Map<Call, Slot>}
    */
   #waiting = /* @__PURE__ */ new Map();
@@ -1412,7 +1427,13 @@ var KeyQueue = class {
    * @param {Placement} placement
    */
   add(call, placement) {
-    const slot = { placement, kind: kindOf(call, placement), hasPassed: false, isFailing: false };
+    const slot = {
+      placement,
+      position: this.#nextPosition++,
+      kind: kindOf(call, placement),
+      hasPassed: false,
+      isFailing: false
+    };
     call.onFailedAttempt = () => this.#recordFailedAttempt(call, slot);
     call.onDone = () => {
       if (call.wasServed && !slot.hasPassed) this.#progress.recordServed();
@@ -1426,6 +1447,7 @@ var KeyQueue = class {
     this.#waiting.set(call, slot);
     call.moveTo(this);
     if (!call.write && this.#isFailing()) letPass(call, slot);
+    if (mayOvertake(call, slot) && this.#hasRoomFor(slot)) this.#overtakeReads();
   }
   /** @param {Call} call */
   remove(call) {
@@ -1439,6 +1461,23 @@ var KeyQueue = class {
       this.#start(next, slot);
     }
     if (this.#running.size === 0) this.#onEmpty();
+    else this.#overtakeReads();
+  }
+  /** Starts the adds behind waiting reads, and sends the reads whose earlier writes have ended. */
+  #overtakeReads() {
+    const [head] = this.#running.values();
+    if (head?.kind !== "atomic" || this.#waiting.size === 0) return;
+    const oldest = Math.min(...Array.from(this.#running.values(), ({ position }) => position));
+    for (const [call, slot] of this.#waiting) {
+      if (slot.placement.hasPredecessor || slot.placement.hasSuccessor) return;
+      if (call.write) {
+        if (!mayOvertake(call, slot) || !this.#hasRoomFor(slot)) return;
+        this.#waiting.delete(call);
+        this.#start(call, slot);
+      } else if (slot.position < oldest) {
+        letPass(call, slot);
+      }
+    }
   }
   #startPipeline() {
     const pipeline = selectPipeline(this.#waiting, this.#maxWrites);
@@ -1527,10 +1566,13 @@ function selectPipeline(waiting, maxWrites) {
   }
   return candidates.slice(0, length);
 }
-function mayPipeline({ part }, { hasPassed, placement }) {
+function mayOvertake({ operation }, { placement }) {
+  return Boolean(operation?.isAdd && placement.outbox?.sharesRequests);
+}
+function mayPipeline({ part, operation }, { hasPassed, placement }) {
   const { outbox, isUrgent, hasPredecessor, hasSuccessor } = placement;
   if (part || hasPredecessor || hasSuccessor || hasPassed || isUrgent) return false;
-  return Boolean(outbox?.sharesRequests);
+  return !operation?.isAdd && Boolean(outbox?.sharesRequests);
 }
 function kindOf({ write, operation }, { hasSuccessor }) {
   if (!write) return "read";
@@ -2352,6 +2394,7 @@ var Operation = class _Operation {
     this.line = toLine({ op, key, ...fields }, value);
     this.bytes = utf8Length(this.line);
     this.plain = !ATOMIC_FIELDS.some((name) => name in fields);
+    this.isAdd = "add" in fields;
   }
   /**
    * @param {string} key
@@ -2612,7 +2655,8 @@ var SETTINGS = [
   "waitQueue",
   "retryWrites",
   "maxAnswerBytes",
-  "fetch"
+  "fetch",
+  "direct"
 ];
 var DEFAULT_CONNECTIONS = 32;
 function resolveSettings(settings) {
@@ -3333,7 +3377,7 @@ var Subscription = class {
   #lifetime = new AbortController();
   #events = this.#readFromAnyNode();
   /** @type {KvorumError} */
-  #lastProblem = new UnavailableError("No node began the watch in time");
+  #lastProblem;
   #rounds = 0;
   #consecutiveStale = 0;
   /**
@@ -3359,6 +3403,7 @@ var Subscription = class {
       throw new TypeError("since must be the id of an event");
     this.options = options;
     this.#cluster = cluster;
+    this.#lastProblem = cluster.explain(new UnavailableError("No node began the watch in time"));
     this.#prefix = prefix;
     this.#request = toRequest(prefix, options);
     this.#lastEventId = since;
@@ -3411,7 +3456,7 @@ var Subscription = class {
           yield* this.#readFrom(endpoint);
         } catch (error) {
           this.signal.throwIfAborted();
-          const problem = toProblem(error, endpoint.url);
+          const problem = this.#cluster.explain(toProblem(error, endpoint.url));
           if (!this.#shouldRetry(problem)) throw problem;
           if (this.#consecutiveStale === 0) yield this.#record({ type: "stale", problem });
         }
@@ -4560,10 +4605,12 @@ function isFetchHooked() {
   if (dispatcher?.constructor?.name === "Dispatcher1Wrapper")
     dispatcher = Reflect.get(globalThis, DISPATCHER_V2);
   if (fetch2 !== last.fetch || dispatcher !== last.dispatcher) {
-    last = { fetch: fetch2, dispatcher, isHooked: !isBuiltIn(fetch2) || !isDefault(dispatcher) };
+    const isReplaced = !isBuiltIn(fetch2) && !("__nextPatched" in fetch2);
+    last = { fetch: fetch2, dispatcher, isHooked: isReplaced || !isDefault(dispatcher) };
   }
   return last.isHooked;
 }
+var hookedFetch = (url, init) => fetch(url, Object.assign(init, { next: { internal: true } }));
 function isBuiltIn(fetch2) {
   return /internal\/deps\/undici|lazyUndici\(\)/.test(Function.prototype.toString.call(fetch2));
 }
@@ -4589,7 +4636,8 @@ var lastUsers = /* @__PURE__ */ new WeakMap();
 var NodeTransport = class {
   mayResend = !isNode();
   #httpsAgent;
-  #fetch = fetchTransport();
+  #isDirect;
+  #fetch = fetchTransport(hookedFetch);
   /** @type {Set<http.ClientRequest>} */
   #requests = /* @__PURE__ */ new Set();
   #addresses = new AddressOrder();
@@ -4597,8 +4645,9 @@ var NodeTransport = class {
   #lastUrl = "";
   /** @type {http.RequestOptions} */
   #lastTarget = {};
-  /** @param {import('node:tls').SecureContext} [secureContext] */
-  constructor(secureContext) {
+  /** @param {{ secureContext?: import('node:tls').SecureContext, isDirect: boolean }} options */
+  constructor({ secureContext, isDirect }) {
+    this.#isDirect = isDirect;
     this.#httpsAgent = secureContext ? createHttpsAgent(secureContext) : httpsAgent;
   }
   /**
@@ -4610,8 +4659,7 @@ var NodeTransport = class {
     const { protocol, hostname, port, path } = this.#parse(url);
     const client = protocol === "https:" ? import_node_https.default : import_node_http.default;
     const agent = protocol === "https:" ? this.#httpsAgent : httpAgent;
-    const isShared = agent === httpAgent || agent === httpsAgent;
-    if (isShared && isFetchHooked()) return this.#fetch.send(url, { method, headers, body });
+    if (this.usesHook(url)) return this.#fetch.send(url, { method, headers, body });
     const lookup = this.#addresses.lookup(port);
     const request = client.request({ hostname, port, path, method, headers, agent, lookup });
     request.setHeader("User-Agent", "node");
@@ -4628,6 +4676,11 @@ var NodeTransport = class {
     });
     request.end(body);
     return { response, abort: () => request.destroy() };
+  }
+  /** @param {string} url */
+  usesHook(url) {
+    const hasOwnTls = this.#httpsAgent !== httpsAgent && /^https:/i.test(url);
+    return !this.#isDirect && !hasOwnTls && isFetchHooked();
   }
   /** Resolves once all sockets have closed that no other client has taken over. */
   async close() {
@@ -4708,13 +4761,19 @@ var Kvorum2 = class extends Kvorum {
     const secureContext = loadSecureContext({ authorities, certificate });
     if (secureContext && portable.fetch)
       throw new TypeError("Set either fetch, or authorities and certificate");
+    const isDirect = checkFlag("direct", portable.direct);
+    if (isDirect && portable.fetch) throw new TypeError("Set either fetch or direct");
     if (tokenFile !== void 0) {
       if (portable.token !== void 0) throw new TypeError("Set either token or tokenFile");
       portable.token = fileTokenSupplier(tokenFile);
     }
     const urls = parseEndpoints(endpoints, secureContext ? "https" : "http");
     const usesNodeHttp = secureContext || isNode() && !portable.fetch;
-    super(urls, portable, usesNodeHttp ? new NodeTransport(secureContext) : void 0);
+    super(
+      urls,
+      portable,
+      usesNodeHttp ? new NodeTransport({ secureContext, isDirect }) : void 0
+    );
   }
 };
 // Annotate the CommonJS export names for ESM import in node:

@@ -52,6 +52,7 @@ export class Call {
    * @type {(() => void) | undefined}
    */
   onFailedAttempt;
+  #cluster;
   /** @type {Deferred<Result>} */
   #result = new Deferred();
   /** @type {Stage | undefined} */
@@ -71,6 +72,7 @@ export class Call {
    * @param {CallOptions} options
    */
   constructor(cluster, { operation, path, part }, { timeout, signal }) {
+    this.#cluster = cluster;
     this.operation = operation;
     this.path = path;
     /** The part of an explicit batch, or the pipeline, whose request the call shares. */
@@ -152,10 +154,10 @@ export class Call {
     this.isDone = true;
     this.#cancelTimer();
     for (const cleanup of this.#cleanups) cleanup();
-    const { error } = result;
-    this.#result.resolve(
-      error && this.write?.isInDoubt ? { error: toUnknownOutcome(error) } : result,
-    );
+    let { error } = result;
+    if (error && !this.isQueued) error = this.#cluster.explain(error);
+    if (error && this.write?.isInDoubt) error = toUnknownOutcome(error);
+    this.#result.resolve(error ? { error } : result);
     this.#stage?.remove(this);
     this.deadline.setQueue(undefined);
     this.onDone?.();

@@ -1,11 +1,15 @@
 import { randomHex } from './bytes.js';
 import { Endpoint } from './endpoints.js';
-import { closedError } from './errors.js';
+import { closedError, isProblem, UnavailableError, UnknownOutcomeError } from './errors.js';
 import { HealthChecks } from './health.js';
 import { RetryBudget } from './retries.js';
 import { onAbort, startTimer } from './time.js';
 import { Token } from './token.js';
 import { WriteIds } from './writes.js';
+
+const HOOK_ADVICE =
+  "Requests go through the application's global fetch or its dispatcher, which may be a proxy. " +
+  'To bypass it, create the client with { direct: true }';
 
 /**
  * What the calls, watches and locks of one client know about the cluster, and how they reach it.
@@ -53,6 +57,18 @@ export class Cluster {
     };
     const cancelTimer = startTimer(delay, fire, { ref: false });
     const removeListener = onAbort(this.signal, cancelTimer);
+  }
+
+  /**
+   * Adds advice to a failure that a hook in fetch may have caused.
+   * @param {import('./errors.js').KvorumError} error
+   */
+  explain(error) {
+    const Outage = [UnavailableError, UnknownOutcomeError].find((type) => error instanceof type);
+    if (!Outage || isProblem(error.problem) || error.code === 'aborted') return error;
+    if (!this.endpoints.some(({ url }) => this.transport.usesHook?.(url))) return error;
+    const options = error.cause ? { cause: error.cause } : undefined;
+    return new Outage(`${error.message}. ${HOOK_ADVICE}`, error.problem, options);
   }
 
   async close() {

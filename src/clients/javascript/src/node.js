@@ -1,6 +1,6 @@
 // The package's entry point in Node. It adds node:http and the settings that need files.
 
-import { checkOptions } from './arguments.js';
+import { checkFlag, checkOptions } from './arguments.js';
 import { Kvorum as PortableKvorum } from './client.js';
 import { parseEndpoints } from './endpoints.js';
 import { fileTokenSupplier, loadSecureContext } from './node/credentials.js';
@@ -34,12 +34,18 @@ export class Kvorum extends PortableKvorum {
     const secureContext = loadSecureContext({ authorities, certificate });
     if (secureContext && portable.fetch)
       throw new TypeError('Set either fetch, or authorities and certificate');
+    const isDirect = checkFlag('direct', portable.direct);
+    if (isDirect && portable.fetch) throw new TypeError('Set either fetch or direct');
     if (tokenFile !== undefined) {
       if (portable.token !== undefined) throw new TypeError('Set either token or tokenFile');
       portable.token = fileTokenSupplier(tokenFile);
     }
     const urls = parseEndpoints(endpoints, secureContext ? 'https' : 'http');
     const usesNodeHttp = secureContext || (isNode() && !portable.fetch);
-    super(urls, portable, usesNodeHttp ? new NodeTransport(secureContext) : undefined);
+    super(
+      urls,
+      portable,
+      usesNodeHttp ? new NodeTransport({ secureContext, isDirect }) : undefined,
+    );
   }
 }

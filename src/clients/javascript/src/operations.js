@@ -78,6 +78,7 @@ export class Operation {
     this.bytes = utf8Length(this.line);
     /** Whether the operation has no condition, and is neither an add nor a take. */
     this.plain = !ATOMIC_FIELDS.some((name) => name in fields);
+    this.isAdd = 'add' in fields;
   }
 
   /**

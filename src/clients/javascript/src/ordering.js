@@ -10,6 +10,8 @@
 // 5. Alternating reads and writes would thus take a round trip each. A backlog of them is sent as
 //    a pipeline: one request, whose items the node runs in order. Rule 1 still applies, so its
 //    writes are all atomic, or there is only one.
+// 6. Adds are fast only side by side, where they share a node's rounds. So they join no pipeline,
+//    and overtake the reads that wait for running atomic writes.
 
 import { ChainedProgress } from './deadline.js';
 
@@ -67,8 +69,9 @@ export class KeyQueues {
  * @typedef {object} Slot
  * @property {Placement} placement
  * @property {'read' | 'atomic' | 'exclusive' | 'mixed'} kind in a pipeline, that of the whole
+ * @property {number} position grows in the order in which the calls were made
  * @property {boolean} [isPipelined]
- * @property {boolean} hasPassed whether it is a read that was sent ahead of failing writes
+ * @property {boolean} hasPassed whether it is a read that was sent while writes were running
  * @property {boolean} isFailing whether it is a write that has failed an attempt
  */
 
@@ -76,13 +79,14 @@ class KeyQueue {
   #progress = new ChainedProgress();
   #maxWrites;
   #onEmpty;
+  #nextPosition = 0;
   /**
    * The calls at the head. They precede all that wait.
    * @type {Map<Call, Slot>}
    */
   #running = new Map();
   /**
-   * A read that passes failing writes keeps its place here, ahead of later writes.
+   * A read that passes running writes keeps its place here, ahead of later writes.
    * @type {Map<Call, Slot>}
    */
   #waiting = new Map();
@@ -105,7 +109,13 @@ class KeyQueue {
    * @param {Placement} placement
    */
   add(call, placement) {
-    const slot = { placement, kind: kindOf(call, placement), hasPassed: false, isFailing: false };
+    const slot = {
+      placement,
+      position: this.#nextPosition++,
+      kind: kindOf(call, placement),
+      hasPassed: false,
+      isFailing: false,
+    };
     call.onFailedAttempt = () => this.#recordFailedAttempt(call, slot);
     call.onDone = () => {
       // Reads that pass must not keep restarting the timeouts of writes that cannot succeed.
@@ -120,6 +130,7 @@ class KeyQueue {
     this.#waiting.set(call, slot);
     call.moveTo(this);
     if (!call.write && this.#isFailing()) letPass(call, slot);
+    if (mayOvertake(call, slot) && this.#hasRoomFor(slot)) this.#overtakeReads();
   }
 
   /** @param {Call} call */
@@ -134,6 +145,24 @@ class KeyQueue {
       this.#start(next, slot);
     }
     if (this.#running.size === 0) this.#onEmpty();
+    else this.#overtakeReads();
+  }
+
+  /** Starts the adds behind waiting reads, and sends the reads whose earlier writes have ended. */
+  #overtakeReads() {
+    const [head] = this.#running.values();
+    if (head?.kind !== 'atomic' || this.#waiting.size === 0) return;
+    const oldest = Math.min(...Array.from(this.#running.values(), ({ position }) => position));
+    for (const [call, slot] of this.#waiting) {
+      if (slot.placement.hasPredecessor || slot.placement.hasSuccessor) return;
+      if (call.write) {
+        if (!mayOvertake(call, slot) || !this.#hasRoomFor(slot)) return;
+        this.#waiting.delete(call);
+        this.#start(call, slot);
+      } else if (slot.position < oldest) {
+        letPass(call, slot);
+      }
+    }
   }
 
   #startPipeline() {
@@ -245,10 +274,18 @@ function selectPipeline(waiting, maxWrites) {
  * @param {Call} call
  * @param {Slot} slot
  */
-function mayPipeline({ part }, { hasPassed, placement }) {
+function mayOvertake({ operation }, { placement }) {
+  return Boolean(operation?.isAdd && placement.outbox?.sharesRequests);
+}
+
+/**
+ * @param {Call} call
+ * @param {Slot} slot
+ */
+function mayPipeline({ part, operation }, { hasPassed, placement }) {
   const { outbox, isUrgent, hasPredecessor, hasSuccessor } = placement;
   if (part || hasPredecessor || hasSuccessor || hasPassed || isUrgent) return false;
-  return Boolean(outbox?.sharesRequests);
+  return !operation?.isAdd && Boolean(outbox?.sharesRequests);
 }
 
 /**

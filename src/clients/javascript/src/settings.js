@@ -10,6 +10,7 @@ import { checkFlag, checkLimit, checkOptions, checkType } from './arguments.js';
  * @property {boolean} [retryWrites] whether writes of unknown outcome are repeated
  * @property {number} [maxAnswerBytes] the largest result, page or event
  * @property {import('./transport.js').Fetch} [fetch] sends all requests, and must not repeat any
+ * @property {boolean} [direct] in Node, ignore a replaced global fetch or dispatcher
  */
 
 export const SETTINGS = [
@@ -20,6 +21,7 @@ export const SETTINGS = [
   'retryWrites',
   'maxAnswerBytes',
   'fetch',
+  'direct',
 ];
 export const DEFAULT_CONNECTIONS = 32;
 

@@ -37,7 +37,7 @@ export class Subscription {
   #lifetime = new AbortController();
   #events = this.#readFromAnyNode();
   /** @type {KvorumError} */
-  #lastProblem = new UnavailableError('No node began the watch in time');
+  #lastProblem;
   #rounds = 0;
   #consecutiveStale = 0;
   /**
@@ -64,6 +64,7 @@ export class Subscription {
       throw new TypeError('since must be the id of an event');
     this.options = options;
     this.#cluster = cluster;
+    this.#lastProblem = cluster.explain(new UnavailableError('No node began the watch in time'));
     this.#prefix = prefix;
     this.#request = toRequest(prefix, options);
     this.#lastEventId = since;
@@ -121,7 +122,7 @@ export class Subscription {
           yield* this.#readFrom(endpoint);
         } catch (error) {
           this.signal.throwIfAborted();
-          const problem = toProblem(error, endpoint.url);
+          const problem = this.#cluster.explain(toProblem(error, endpoint.url));
           if (!this.#shouldRetry(problem)) throw problem;
           // After a stale event, the node has already said why it disconnects.
           if (this.#consecutiveStale === 0) yield this.#record({ type: 'stale', problem });

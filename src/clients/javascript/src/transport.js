@@ -16,6 +16,7 @@
  * @typedef {object} Transport
  * @property {boolean} mayResend whether a request can be sent twice without the client's knowledge
  * @property {(url: string, request: HttpRequest) => PendingRequest} send
+ * @property {(url: string) => boolean} [usesHook] whether requests follow a replaced global fetch
  * @property {() => Promise<void>} [close]
  */
 

@@ -153,7 +153,7 @@ test("a proxy's size limit fails only the call that exceeds it", async (t) => {
   assert.deepEqual(await Promise.all(calls), [1, 1, 'too_large', 1, 1]);
 });
 
-for (const write of /** @type {const} */ (['put', 'add'])) {
+for (const write of /** @type {const} */ (['put', 'putIfAbsent'])) {
   test(`a read waits for an earlier ${write}, and a later one for the read`, async (t) => {
     const { kv, requests, serve } = connectByHand(t);
     const calls = [kv.get('k'), kv[write]('k', 1), kv.get('k'), kv[write]('k', 2)];
@@ -165,7 +165,41 @@ for (const write of /** @type {const} */ (['put', 'add'])) {
     }
     await Promise.all(calls);
   });
+}
 
+test('adds overtake a read, which waits only for the earlier ones', async (t) => {
+  const { kv, requests, serve } = connectByHand(t);
+  const calls = [kv.add('k'), kv.get('k'), kv.add('k'), kv.delete('k'), kv.add('k')];
+  for (const open of ['patch,patch', 'patch,get', 'get', 'delete', 'patch']) {
+    await until(() => requests.length >= open.split(',').length);
+    await setImmediate();
+    assert.equal(requests.map(({ items }) => items[0].op).join(), open);
+    await serve();
+  }
+  await Promise.all(calls);
+});
+
+test('the adds of a backlog with reads run side by side', async (t) => {
+  const { kv, requests, serve } = connectByHand(t);
+  const reset = kv.delete('k');
+  const { writes, reads } = alternate(kv, 'add');
+  await serve();
+  await until(() => requests.length === 5);
+  for (let add = 0; add < 5; add++) assert.deepEqual(await serve(), ['patch k']);
+  let isRead = false;
+  void reads.then(() => (isRead = true));
+  await until(async () => (requests.length ? !(await serve()) : isRead));
+  await Promise.all([reset, writes]);
+});
+
+test('with one connection, an add overtakes no read', async (t) => {
+  const { kv, serve } = connectByHand(t, { connections: 1 });
+  const calls = [kv.add('k'), kv.get('k'), kv.add('k')];
+  for (const item of ['patch k', 'get k', 'patch k']) assert.deepEqual(await serve(), [item]);
+  await Promise.all(calls);
+});
+
+for (const write of /** @type {const} */ (['put', 'add'])) {
   test(`reads pass ${write}s once an attempt has failed`, async (t) => {
     const node = await mock(t, ([{ op }]) => (op === 'get' ? 'ok' : NOT_READY));
     const kv = connect(t, [node]);
@@ -188,7 +222,7 @@ test('calls keep their order past a node that refuses the connection', async (t)
 /**
  * Makes five pairs of a write and a read. The first write is sent alone, and the rest is a backlog.
  * @param {import('kvorum').Kvorum} kv
- * @param {'put' | 'add'} write
+ * @param {'put' | 'putIfAbsent' | 'add'} write
  */
 function alternate(kv, write) {
   const pairs = keys(5).map(() => [kv[write]('k', 1), kv.get('k')]);
@@ -198,11 +232,11 @@ function alternate(kv, write) {
   };
 }
 
-test('a backlog of adds and reads travels in one request, in order', async (t) => {
+test('a backlog of conditional writes and reads travels in one request, in order', async (t) => {
   const { kv, serve } = connectByHand(t);
-  const { writes, reads } = alternate(kv, 'add');
+  const { writes, reads } = alternate(kv, 'putIfAbsent');
   await serve();
-  assert.equal((await serve()).join(), `get k${',patch k,get k'.repeat(4)}`);
+  assert.equal((await serve()).join(), `get k${',put k,get k'.repeat(4)}`);
   await Promise.all([writes, reads]);
 });
 
@@ -229,7 +263,7 @@ test('reads leave a pipeline whose writes fail', async (t) => {
   const node = await mock(t, 'ok', (items) =>
     items.map(({ op }) => (op === 'get' ? { value: 1 } : NOT_READY)),
   );
-  const { writes, reads } = alternate(connect(t, [node]), 'add');
+  const { writes, reads } = alternate(connect(t, [node]), 'putIfAbsent');
   await reads;
   node.script = ['ok'];
   await writes;

@@ -101,6 +101,39 @@ test('requests go through fetch only while its dispatcher is not the default', a
   assert.deepEqual(usedFetch, [true, false, true]);
 });
 
+/** @param {import('node:test').TestContext} t @param {(url: any, init: any) => Promise<Response>} replacement */
+function replaceFetch(t, replacement) {
+  const builtIn = fetch;
+  t.after(() => (globalThis.fetch = builtIn));
+  globalThis.fetch = replacement;
+}
+
+test("Next.js' wrapper is no hook, and lets the requests of a real hook through", async (t) => {
+  const kv = connect(t, [await mock(t)]);
+  /** @type {Parameters<typeof replaceFetch>[1]} */
+  const wrapper = async (_, { next }) => Response.json({ key: 'k', value: next?.internal ? 'passed on' : 'refused' });
+  replaceFetch(t, Object.assign(wrapper, { __nextPatched: true }));
+  assert.equal(await kv.get('k'), 1);
+  globalThis.fetch = (url, init) => wrapper(url, init);
+  assert.equal(await kv.get('k'), 'passed on');
+});
+
+for (const [failure, hook] of Object.entries({
+  throws: () => Promise.reject(new Error('no tunnel')),
+  hangs: () => new Promise(() => {}),
+  'answers 502': async () => new Response('', { status: 502 }),
+})) {
+  test(`if a hook ${failure}, errors name the setting that bypasses it`, async (t) => {
+    stopClock(t);
+    const node = await mock(t);
+    replaceFetch(t, hook);
+    const kv = connect(t, [node], { timeout: 20 });
+    await Promise.all([kv.get('a'), kv.add('b'), kv.mirror()].map((call) => assert.rejects(call, /direct: true/)));
+    assert.equal(await connect(t, [node], { direct: true }).add('k'), 1);
+    assert.throws(() => connect(t, [node], { direct: true, fetch }), /either fetch or direct/);
+  });
+}
+
 test('requests name their agent, and ask for no compression', async (t) => {
   const node = await mock(t);
   const request = once(node.server, 'request');

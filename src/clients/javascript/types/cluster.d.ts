@@ -35,6 +35,11 @@ export class Cluster {
      * @param {() => void} callback
      */
     schedule(delay: number, callback: () => void): void;
+    /**
+     * Adds advice to a failure that a hook in fetch may have caused.
+     * @param {import('./errors.js').KvorumError} error
+     */
+    explain(error: import("./errors.js").KvorumError): import("./errors.js").KvorumError;
     close(): Promise<void>;
     #private;
 }

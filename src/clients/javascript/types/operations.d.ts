@@ -81,6 +81,7 @@ export class Operation {
     bytes: number;
     /** Whether the operation has no condition, and is neither an add nor a take. */
     plain: boolean;
+    isAdd: boolean;
     /**
      * Returns the entry that was read, written or taken, or throws the result's error.
      * @param {Result} result

@@ -44,9 +44,13 @@ export type Slot = {
      * in a pipeline, that of the whole
      */
     kind: "read" | "atomic" | "exclusive" | "mixed";
+    /**
+     * grows in the order in which the calls were made
+     */
+    position: number;
     isPipelined?: boolean | undefined;
     /**
-     * whether it is a read that was sent ahead of failing writes
+     * whether it is a read that was sent while writes were running
      */
     hasPassed: boolean;
     /**

@@ -21,6 +21,7 @@ export function resolveSettings(settings: Settings): {
  * @property {boolean} [retryWrites] whether writes of unknown outcome are repeated
  * @property {number} [maxAnswerBytes] the largest result, page or event
  * @property {import('./transport.js').Fetch} [fetch] sends all requests, and must not repeat any
+ * @property {boolean} [direct] in Node, ignore a replaced global fetch or dispatcher
  */
 export const SETTINGS: string[];
 export const DEFAULT_CONNECTIONS: 32;
@@ -54,4 +55,8 @@ export type Settings = {
      * sends all requests, and must not repeat any
      */
     fetch?: import("./transport.js").Fetch | undefined;
+    /**
+     * in Node, ignore a replaced global fetch or dispatcher
+     */
+    direct?: boolean | undefined;
 };

@@ -11,6 +11,7 @@
  * @typedef {object} Transport
  * @property {boolean} mayResend whether a request can be sent twice without the client's knowledge
  * @property {(url: string, request: HttpRequest) => PendingRequest} send
+ * @property {(url: string) => boolean} [usesHook] whether requests follow a replaced global fetch
  * @property {() => Promise<void>} [close]
  */
 /** @typedef {HttpRequest & { signal: AbortSignal } & RequestInit} FetchOptions */
@@ -49,6 +50,10 @@ export type Transport = {
      */
     mayResend: boolean;
     send: (url: string, request: HttpRequest) => PendingRequest;
+    /**
+     * whether requests follow a replaced global fetch
+     */
+    usesHook?: ((url: string) => boolean) | undefined;
     close?: (() => Promise<void>) | undefined;
 };
 export type FetchOptions = HttpRequest & {

@@ -17,10 +17,20 @@ export function isFetchHooked() {
   if (dispatcher?.constructor?.name === 'Dispatcher1Wrapper')
     dispatcher = Reflect.get(globalThis, DISPATCHER_V2);
   if (fetch !== last.fetch || dispatcher !== last.dispatcher) {
-    last = { fetch, dispatcher, isHooked: !isBuiltIn(fetch) || !isDefault(dispatcher) };
+    // Next.js wraps fetch in every application, and marks its wrapper for libraries.
+    const isReplaced = !isBuiltIn(fetch) && !('__nextPatched' in fetch);
+    last = { fetch, dispatcher, isHooked: isReplaced || !isDefault(dispatcher) };
   }
   return last.isHooked;
 }
+
+/**
+ * Calls the global fetch. Next.js passes an internal request on untouched, and would refuse any
+ * other uncached one while it prerenders a page.
+ * @type {import('../transport.js').Fetch}
+ */
+export const hookedFetch = (url, init) =>
+  fetch(url, Object.assign(init, { next: { internal: true } }));
 
 /**
  * Goes by the source, because a mock may have been installed before this module was loaded.

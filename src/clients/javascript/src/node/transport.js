@@ -5,7 +5,7 @@ import https from 'node:https';
 import { urlToHttpOptions } from 'node:url';
 import { fetchTransport, isNode } from '../transport.js';
 import { AddressOrder } from './addresses.js';
-import { isFetchHooked } from './hooks.js';
+import { hookedFetch, isFetchHooked } from './hooks.js';
 
 /** @import { HttpRequest, PendingRequest } from '../transport.js' */
 
@@ -28,7 +28,8 @@ const lastUsers = new WeakMap();
 export class NodeTransport {
   mayResend = !isNode();
   #httpsAgent;
-  #fetch = fetchTransport();
+  #isDirect;
+  #fetch = fetchTransport(hookedFetch);
   /** @type {Set<http.ClientRequest>} */
   #requests = new Set();
   #addresses = new AddressOrder();
@@ -37,8 +38,9 @@ export class NodeTransport {
   /** @type {http.RequestOptions} */
   #lastTarget = {};
 
-  /** @param {import('node:tls').SecureContext} [secureContext] */
-  constructor(secureContext) {
+  /** @param {{ secureContext?: import('node:tls').SecureContext, isDirect: boolean }} options */
+  constructor({ secureContext, isDirect }) {
+    this.#isDirect = isDirect;
     this.#httpsAgent = secureContext ? createHttpsAgent(secureContext) : httpsAgent;
   }
 
@@ -51,9 +53,7 @@ export class NodeTransport {
     const { protocol, hostname, port, path } = this.#parse(url);
     const client = protocol === 'https:' ? https : http;
     const agent = protocol === 'https:' ? this.#httpsAgent : httpAgent;
-    // fetch cannot use the client's own certificates.
-    const isShared = agent === httpAgent || agent === httpsAgent;
-    if (isShared && isFetchHooked()) return this.#fetch.send(url, { method, headers, body });
+    if (this.usesHook(url)) return this.#fetch.send(url, { method, headers, body });
     const lookup = this.#addresses.lookup(port);
     const request = client.request({ hostname, port, path, method, headers, agent, lookup });
     request.setHeader('User-Agent', 'node');
@@ -70,6 +70,13 @@ export class NodeTransport {
     });
     request.end(body);
     return { response, abort: () => request.destroy() };
+  }
+
+  /** @param {string} url */
+  usesHook(url) {
+    // fetch cannot use the client's own certificates.
+    const hasOwnTls = this.#httpsAgent !== httpsAgent && /^https:/i.test(url);
+    return !this.#isDirect && !hasOwnTls && isFetchHooked();
   }
 
   /** Resolves once all sockets have closed that no other client has taken over. */

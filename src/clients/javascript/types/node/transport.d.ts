@@ -1,6 +1,9 @@
 export class NodeTransport {
-    /** @param {import('node:tls').SecureContext} [secureContext] */
-    constructor(secureContext?: import("node:tls").SecureContext);
+    /** @param {{ secureContext?: import('node:tls').SecureContext, isDirect: boolean }} options */
+    constructor({ secureContext, isDirect }: {
+        secureContext?: import("node:tls").SecureContext;
+        isDirect: boolean;
+    });
     mayResend: boolean;
     /**
      * @param {string} url
@@ -8,6 +11,8 @@ export class NodeTransport {
      * @returns {PendingRequest}
      */
     send(url: string, { method, headers, body }: HttpRequest): PendingRequest;
+    /** @param {string} url */
+    usesHook(url: string): boolean;
     /** Resolves once all sockets have closed that no other client has taken over. */
     close(): Promise<void>;
     #private;
