@@ -9,6 +9,11 @@ import io.kvorum.client.protocol.Failure;
 public final class RejectedException extends KvClientException {
     private static final long serialVersionUID = 1L;
 
+    /** Creates the exception for a call that code built on the client rejects itself. */
+    public RejectedException(String code, String detail) {
+        this(new Failure(code, 0, detail, null, null));
+    }
+
     RejectedException(Failure failure) {
         super(failure);
     }

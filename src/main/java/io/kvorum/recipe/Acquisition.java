@@ -16,15 +16,15 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Tries to acquire a lock until the wait is over. A lease begins only with an acknowledged write. If a write with an unknown outcome turns
- * out to have been applied, the key is written again.
+ * Tries to acquire a lock or an idempotency key until the wait is over. A lease begins only with an acknowledged write. If a write with an
+ * unknown outcome turns out to have been applied, the key is written again.
  */
 final class Acquisition {
     /** Attempts allowed after the wait while the key may be ours. Without them, everyone could wait for a lock that nobody uses. */
     private static final int EXTRA_ATTEMPTS = 2;
 
     private final Loop loop;
-    private final LockKey key;
+    private final LeasedKey key;
     private final LockOptions options;
     private final Consumer<Throwable> whenRefused;
     private final LongSupplier pauseWhileHeld;
@@ -45,11 +45,10 @@ final class Acquisition {
      * @param whenRefused receives the failure of each attempt
      * @param pauseWhileHeld supplies the minimum pause before a retry, each time the lock is found held
      */
-    Acquisition(
-            Loop loop, String name, LockOptions options, Consumer<Throwable> whenRefused, LongSupplier pauseWhileHeld) {
+    Acquisition(Loop loop, LeasedKey key, Consumer<Throwable> whenRefused, LongSupplier pauseWhileHeld) {
         this.loop = loop;
-        this.key = new LockKey(loop, name, options);
-        this.options = options;
+        this.key = key;
+        this.options = key.options;
         this.whenRefused = whenRefused;
         this.pauseWhileHeld = pauseWhileHeld;
         this.startNanos = loop.clock().nanoTime();
@@ -137,7 +136,7 @@ final class Acquisition {
         whenRefused.accept(failure);
         boolean late = failure instanceof TimeoutException;
         mayBeOurs |= late || failure instanceof UnknownOutcomeException;
-        foundHeld = failure instanceof LockHeldException;
+        foundHeld = failure instanceof LockHeldException || failure instanceof InProgressException;
         boolean mayPass = late || foundHeld || Retries.isTransient(failure) || awaitsLevel(failure);
         long leftMillis = leftMillis();
         if (mayPass && leftMillis > 0) {

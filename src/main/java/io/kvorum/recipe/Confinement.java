@@ -36,4 +36,11 @@ final class Confinement {
         }
         return result.future();
     }
+
+    /** Returns a future with the same outcome, whose listeners run on this context. */
+    <T> Future<T> adopt(Future<T> foreign) {
+        Promise<T> result = VertxContexts.promise(context);
+        foreign.onComplete(result);
+        return result.future();
+    }
 }

@@ -13,7 +13,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Uses one watch to track which lock keys have a value. This is only a hint for when to try a lock. Used on the loop. */
+/** Uses one watch to track which leased keys have a value. This is only a hint for when to try one. Used on the loop. */
 final class HeldKeys {
     /** What a watch shows of a lock. */
     enum State {

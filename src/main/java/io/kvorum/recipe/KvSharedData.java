@@ -3,6 +3,8 @@ package io.kvorum.recipe;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.KvConnection;
 import io.kvorum.client.UnknownOutcomeException;
+import io.kvorum.version.Value;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxException;
@@ -119,6 +121,47 @@ public final class KvSharedData implements SharedData {
         return confinement.run(() -> queues.lock(client, name)
                 .take(options)
                 .map(lease -> KvLock.of(confinement, name, lease, finishBeforeClose)));
+    }
+
+    /** Runs a function once per key, with the default options; see {@link #once(String, Class, Supplier, OnceOptions)}. */
+    public <T> Future<T> once(String key, Class<T> type, Supplier<Future<T>> function) {
+        return once(key, type, function, OnceOptions.DEFAULT);
+    }
+
+    /**
+     * Runs a function once per key, and gives every caller its stored result. If the function fails, nothing is stored.
+     * If its process dies or stalls, the next caller runs it again after the lease, so pass the key on to the system that
+     * has the side effect.
+     *
+     * @param type {@code String}, {@code Buffer}, {@code byte[]}, {@code Void}, or any type that Vert.x maps to JSON
+     * @param function is called on the caller's context. The key is held until its future completes
+     * @return a future that fails with the function's own failure, or with {@link ResultNotStoredException}. After an
+     *     {@link InProgressException}, a {@link FingerprintMismatchException} or a failure of the cluster, this call has
+     *     not run the function
+     */
+    public <T> Future<T> once(String key, Class<T> type, Supplier<Future<T>> function, OnceOptions options) {
+        Objects.requireNonNull(type, "type");
+        Objects.requireNonNull(function, "function");
+        Context caller = vertx.getOrCreateContext();
+        Supplier<Future<OnceResult>> encoding = () -> Objects.requireNonNull(function.get(), "The function passed to once() returned null instead of a future")
+                .map(result -> new OnceResult(result, OnceCodec::encode));
+        return onceEncoded(key, () -> callOn(caller, encoding), options).map(stored -> OnceCodec.decode(stored, type));
+    }
+
+    private static <T> Future<T> callOn(Context context, Supplier<Future<T>> function) {
+        return Future.future(result -> context.runOnContext(now -> Future.succeededFuture().compose(begun -> function.get()).onComplete(result)));
+    }
+
+    /**
+     * The {@code once} of a client that has its own threads and JSON mapper. This method is not intended for applications.
+     *
+     * @param function is called on an event loop
+     * @return the stored result, which may be null
+     */
+    public Future<Value> onceEncoded(String key, Supplier<Future<OnceResult>> function, OnceOptions options) {
+        Objects.requireNonNull(key, "key");
+        Objects.requireNonNull(options, "options");
+        return confinement.run(() -> queues.once(client, key, options).call(() -> confinement.adopt(function.get())));
     }
 
     /** Presents a lock of the Vert.x cluster manager as a {@link KvLock}. This method is not intended for applications. */

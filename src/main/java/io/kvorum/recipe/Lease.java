@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Renews a lock and tracks its expiry. The lease counts from when the last acknowledged write was <em>sent</em>, because no node can have
+ * Renews a lock, or the pending entry of an idempotency key, and tracks its expiry. The lease counts from when the last acknowledged write was <em>sent</em>, because no node can have
  * started counting earlier. Only {@link #isHeld} and {@link #token} may be called outside the loop.
  */
 final class Lease implements LockHandle {
@@ -28,7 +28,7 @@ final class Lease implements LockHandle {
     private static final int EXTENSION_ATTEMPTS = 3;
 
     private final Loop loop;
-    private final LockKey key;
+    private final LeasedKey key;
     private final LeapDetector leaps;
     private final long token;
     private final Promise<String> lost = Promise.promise();
@@ -50,7 +50,7 @@ final class Lease implements LockHandle {
     private boolean over;
 
     /** @param leaps was created before the write was sent */
-    Lease(Loop loop, LockKey key, LockOptions terms, PutResult taken, long sentNanos, LeapDetector leaps) {
+    Lease(Loop loop, LeasedKey key, LockOptions terms, PutResult taken, long sentNanos, LeapDetector leaps) {
         this.loop = loop;
         this.key = key;
         this.leaps = leaps;
@@ -71,6 +71,11 @@ final class Lease implements LockHandle {
     @Override
     public synchronized boolean isHeld() {
         return !over && loop.clock().nanoTime() - endNanos < 0;
+    }
+
+    /** The ETag of the last write that is known to be this lease's. */
+    String etag() {
+        return etag;
     }
 
     boolean isRenewed() {
@@ -240,8 +245,8 @@ final class Lease implements LockHandle {
         return release();
     }
 
-    /** Returns whether this call ended the lease. */
-    private synchronized boolean end() {
+    /** Stops the lease's timers, and leaves its key as it is. Returns whether this call ended the lease. */
+    synchronized boolean end() {
         renewal.cancel();
         expiry.cancel();
         boolean first = !over;

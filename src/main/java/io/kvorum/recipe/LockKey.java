@@ -4,38 +4,23 @@ import io.kvorum.client.ConditionFailedException;
 import io.kvorum.client.GetOptions;
 import io.kvorum.client.GetResult;
 import io.kvorum.client.KvClient;
-import io.kvorum.client.PutOptions;
 import io.kvorum.client.PutResult;
 import io.kvorum.runtime.PlainJson;
-import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
-import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.function.Supplier;
 
-/**
- * One contender's access to a lock's key. Every value that it writes has its random id, so a read shows whether a write with an unknown
- * outcome was applied.
- */
-final class LockKey {
+/** One contender's access to a lock's key. */
+final class LockKey extends LeasedKey {
     static final String PREFIX = "lock:";
 
-    private final KvClient client;
     private final String name;
-    private final String key;
-    private final LockOptions options;
-    private final String id;
 
     LockKey(Loop loop, String name, LockOptions options) {
-        this.client = loop.client();
+        super(loop, PREFIX + name, options);
         this.name = name;
-        this.key = PREFIX + name;
-        this.options = options;
-        this.id = new UUID(loop.entropy().nextLong(), loop.entropy().nextLong()).toString();
     }
 
     /** The named lock's holder; empty if the lock is free or has been released. */
@@ -47,18 +32,13 @@ final class LockKey {
                         : Optional.empty());
     }
 
-    /** Reads the key linearizably. A null timeout means the client's default. */
-    Future<GetResult> read(Duration timeout) {
-        return client.get(key, GetOptions.DEFAULT.linearizable().timeout(timeout));
-    }
-
-    /** Writes the key if it is unchanged since the read. Fails with {@link LockHeldException} if someone else holds the lock. */
+    /** Fails with {@link LockHeldException} if someone else holds the lock. */
+    @Override
     Future<PutResult> take(GetResult read) {
         if (read.found() && !isOurs(read)) {
             return held(describeState(read));
         }
-        PutOptions condition = read.found() ? PutOptions.DEFAULT.ifMatch(read.etag()) : PutOptions.DEFAULT.ifAbsent();
-        return write(ours(false), condition.ttl(ttl(options.lease(), options.atLeast())))
+        return claim(read)
                 .recover(failure -> failure instanceof ConditionFailedException
                         ? held("was just acquired by another client")
                         : Future.failedFuture(failure));
@@ -77,62 +57,8 @@ final class LockKey {
                 : held;
     }
 
-    /** @param kept what is left of {@link LockOptions#atLeast()} */
-    Future<PutResult> renew(String etag, Duration lease, Duration kept, Duration timeout) {
-        return write(
-                ours(true), PutOptions.DEFAULT.ifMatch(etag).timeout(timeout).ttl(ttl(lease, kept)));
-    }
-
-    /** The key's TTL. It always covers the minimum hold time, because the holder may die before releasing the lock. */
-    private Duration ttl(Duration lease, Duration kept) {
-        // One node's clock sets the expiry, and another's may check it. The margin covers their skew.
-        Duration leased = lease.plus(options.margin());
-        return kept.compareTo(leased) > 0 ? kept : leased;
-    }
-
-    private JsonObject ours(boolean renewed) {
-        return JsonObject.of("holder", options.holder(), "id", id, "renewed", renewed);
-    }
-
-    private Future<PutResult> write(JsonObject document, PutOptions how) {
-        return client.put(key, Value.json(PlainJson.text(document)), how);
-    }
-
-    /** Deletes the key if it is ours. */
-    Future<Void> free() {
-        return readAndRelease(() -> Duration.ZERO);
-    }
-
-    /**
-     * If the key is ours, deletes it or lets it expire at the end of the minimum hold time. This takes a single request unless a renewal
-     * has changed the ETag.
-     */
-    Future<Void> release(String etag, Supplier<Duration> kept) {
-        Duration left = kept.get();
-        Future<?> written = left.toMillis() < 1
-                ? client.remove(key, etag)
-                : write(
-                        ours(true).put("released", true),
-                        PutOptions.DEFAULT.ifMatch(etag).ttl(left));
-        return written.<Void>mapEmpty()
-                .recover(failure -> failure instanceof ConditionFailedException
-                        ? readAndRelease(kept)
-                        : Future.failedFuture(failure));
-    }
-
-    private Future<Void> readAndRelease(Supplier<Duration> kept) {
-        return read(null).compose(read -> isOurs(read) ? release(read.etag(), kept) : Future.succeededFuture());
-    }
-
-    /**
-     * Whether the lock was ours without a break. Only a renewal proves that: a late attempt to take the lock may be applied after
-     * somebody else has had it.
-     */
-    boolean isOurRenewal(GetResult read) {
-        return isOurs(read) && document(read).getBoolean("renewed");
-    }
-
-    private boolean isOurs(GetResult read) {
+    @Override
+    boolean isOurs(GetResult read) {
         return id.equals(document(read).getValue("id"));
     }
 

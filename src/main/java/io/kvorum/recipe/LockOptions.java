@@ -157,7 +157,7 @@ public final class LockOptions {
         return time;
     }
 
-    private static String text(Duration time) {
+    static String text(Duration time) {
         if (time.toDays() != 0 && time.equals(Duration.ofDays(time.toDays()))) {
             return time.toDays() + "d";
         }

@@ -65,7 +65,7 @@ final class LockQueue {
 
     /** @param cancelled ends the wait when it succeeds; see {@link Acquisition#cancel} */
     Future<Lease> take(LockOptions options, Future<Void> cancelled) {
-        Acquisition waiter = new Acquisition(loop, name, options, this::refused, wakeups::refused);
+        Acquisition waiter = new Acquisition(loop, new LockKey(loop, name, options), this::refused, wakeups::refused);
         if (first == null) {
             makeFirst(waiter);
         } else {

@@ -16,9 +16,6 @@ final class LockWatch {
     /** The polling interval while relying on a watch, so that a lost event causes only a delay. */
     static final long LONGEST_TRUST_MILLIS = 5000;
 
-    /** The average time between a client's polls, however many locks it waits for. This leaves capacity for its renewals. */
-    private static final long MILLIS_BETWEEN_POLLS = 2;
-
     private final Loop loop;
     private final String key;
     private final HeldKeys keys;
@@ -56,7 +53,7 @@ final class LockWatch {
 
     /** A randomized minimum time between polls of this lock, which grows with the number of locks that the client waits for. */
     long minPollMillis() {
-        return (long) ((0.5 + loop.entropy().nextDouble()) * MILLIS_BETWEEN_POLLS * locksOfClient.getAsInt());
+        return loop.pollMillis(locksOfClient.getAsInt());
     }
 
     /** Calls the listener when the key was written or the state has changed, until the result is cancelled. */

@@ -14,6 +14,9 @@ import io.kvorum.port.Scheduler;
 record Loop(KvClient client, Clock clock, Scheduler scheduler, Entropy entropy) {
     static final long LONGEST_BACKOFF_MILLIS = 500;
 
+    /** The average time between a client's polls, however many keys it waits for. This leaves capacity for its renewals. */
+    private static final long MILLIS_BETWEEN_POLLS = 2;
+
     /** Schedules a retry with randomized backoff, so that contenders do not retry in lockstep. */
     Scheduler.Cancellable afterAttempt(int number, long maxMillis, Runnable next) {
         return scheduler.after(Math.min(backoffMillis(number), maxMillis), next);
@@ -21,5 +24,10 @@ record Loop(KvClient client, Clock clock, Scheduler scheduler, Entropy entropy) 
 
     long backoffMillis(int attempt) {
         return new Backoff(10, LONGEST_BACKOFF_MILLIS, entropy).delayMillis(attempt);
+    }
+
+    /** A randomized minimum time between the polls of one of so many waiters. */
+    long pollMillis(int waiters) {
+        return (long) ((0.5 + entropy.nextDouble()) * MILLIS_BETWEEN_POLLS * waiters);
     }
 }

@@ -26,6 +26,7 @@ final class Queues implements Shareable {
     private final Scheduler scheduler;
     private final Map<Name, LockQueue> locks = new HashMap<>();
     private final Map<KvClient, LockWatches> watches = new HashMap<>();
+    private final Map<KvClient, OnceCallers> onceCallers = new HashMap<>();
     private final Map<Name, MapWrites> maps = new HashMap<>();
 
     private Queues(Vertx vertx) {
@@ -56,6 +57,13 @@ final class Queues implements Shareable {
     LockWatch watch(KvClient client, String name) {
         return watches.computeIfAbsent(client, key -> new LockWatches(loop(client), () -> watches.remove(key)))
                 .of(name);
+    }
+
+    /** The caller must start the call at once, because only its end removes it. */
+    Once once(KvClient client, String key, OnceOptions options) {
+        Loop loop = loop(client);
+        OnceCallers callers = onceCallers.computeIfAbsent(client, first -> new OnceCallers(loop, () -> onceCallers.remove(client)));
+        return new Once(loop, callers, key, options);
     }
 
     /** The caller must add a write at once, because only the end of a write removes the queue. */

@@ -23,6 +23,10 @@ public final class ApplicationJson {
         return Json.decodeValue(text);
     }
 
+    public static <T> T value(String text, Class<T> type) {
+        return Json.decodeValue(text, type);
+    }
+
     public static JsonObject object(String text) {
         return new JsonObject(text);
     }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** Runs each of the {@link Calls} as a stage. */
@@ -100,6 +101,11 @@ final class AsyncClient implements AsyncKvorum {
     @Override
     public <T> CompletionStage<Optional<T>> take(String key, Class<T> type) {
         return caller.stage(calls.take(key, type));
+    }
+
+    @Override
+    public <T> CompletionStage<T> once(String key, Class<T> type, Supplier<? extends CompletionStage<T>> function, OnceOptions options) {
+        return caller.stage(calls.once(key, type, function, options));
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -103,6 +104,19 @@ public interface AsyncKvorum {
 
     /** See {@link Kvorum#take(String, Class)}. */
     <T> CompletionStage<Optional<T>> take(String key, Class<T> type);
+
+    /** See {@link #once(String, Class, Supplier, OnceOptions)}. */
+    default <T> CompletionStage<T> once(String key, Class<T> type, Supplier<? extends CompletionStage<T>> function) {
+        return once(key, type, function, OnceOptions.DEFAULT);
+    }
+
+    /**
+     * See {@link Kvorum#once(String, Class, Supplier, OnceOptions)}. The function is called where stages complete, and the
+     * key is held until its stage completes. Once it has begun, its result is stored even if the call is cancelled.
+     */
+    default <T> CompletionStage<T> once(String key, Class<T> type, Supplier<? extends CompletionStage<T>> function, OnceOptions options) {
+        throw new UnsupportedOperationException("This client does not support once()");
+    }
 
     /** See {@link Kvorum#batch}. */
     CompletionStage<List<Outcome>> batch(List<Operation> operations);

@@ -14,8 +14,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -121,6 +123,12 @@ final class BlockingClient implements Kvorum {
     @Override
     public <T> Optional<T> take(String key, Class<T> type) {
         return caller.await(calls.take(key, type));
+    }
+
+    @Override
+    public <T> T once(String key, Class<T> type, Supplier<T> function, OnceOptions options) {
+        Objects.requireNonNull(function, "function");
+        return caller.await(calls.once(key, type, () -> CompletableFuture.completedFuture(function.get()), options));
     }
 
     @Override

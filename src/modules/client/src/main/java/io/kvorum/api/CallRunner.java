@@ -71,7 +71,7 @@ final class CallRunner {
             return ThreadBridge.await(answer, call.discard(), e -> ExceptionTranslator.interrupted(call.isWrite(), e));
         } catch (RuntimeException e) {
             Throwable failure =
-                    ExceptionTranslator.of(e instanceof CompletionException ? e.getCause() : e, call.isWrite());
+                    call.translate(e instanceof CompletionException ? e.getCause() : e);
             if (failure instanceof Error error) {
                 throw error;
             }
@@ -99,7 +99,7 @@ final class CallRunner {
     /** Converts an answer to the outcome that the application gets, and tells the listener of it. */
     private <A, T> AsyncResult<T> report(Call<A, T> call, long startNanos, AsyncResult<A> answered) {
         Future<T> outcome = answered.failed()
-                ? Future.failedFuture(ExceptionTranslator.of(answered.cause(), call.isWrite()))
+                ? Future.failedFuture(call.translate(answered.cause()))
                 : Future.succeededFuture(answered.result()).map(call.result());
         tell(call, startNanos, outcome.cause());
         return outcome;

@@ -13,6 +13,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -144,6 +145,20 @@ final class Calls {
         return Call.write("take", () -> client.take(key, quorums.forDelete(WriteOptions.DEFAULT)), taken -> Entry.of(
                         taken, conversion)
                 .map(entry -> entry.as(type)));
+    }
+
+    /** Counts as a read, because a pending entry whose function never began has no lasting effect. */
+    <T> Call<?, T> once(String key, Class<T> type, Supplier<? extends CompletionStage<T>> function, OnceOptions options) {
+        Objects.requireNonNull(key, "key");
+        Objects.requireNonNull(type, "type");
+        OnceFunction run = new OnceFunction(function, conversion);
+        return new Call<io.kvorum.version.Value, T>(
+                "once",
+                false,
+                thread -> shared.onceEncoded(key, () -> run.runOn(thread, caller), options.forOnce()),
+                stored -> stored == null || type == Void.class ? null : conversion.of(key).decode(stored, type),
+                stored -> {},
+                run::explain);
     }
 
     Call<?, List<Outcome>> batch(List<Operation> operations) {

@@ -21,6 +21,15 @@ final class ExceptionTranslator {
         if (failure instanceof io.kvorum.recipe.LockHeldException) {
             return new LockHeldException(failure.getMessage());
         }
+        if (failure instanceof io.kvorum.recipe.InProgressException) {
+            return new InProgressException(failure.getMessage());
+        }
+        if (failure instanceof io.kvorum.recipe.FingerprintMismatchException) {
+            return new FingerprintMismatchException(failure.getMessage());
+        }
+        if (failure instanceof io.kvorum.recipe.ResultNotStoredException lost) {
+            return new ResultNotStoredException(lost.getMessage(), lost.result(), of(lost.getCause(), true));
+        }
         return failure instanceof TimeoutException ? new UnavailableException(failure.getMessage()) : failure;
     }
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -161,6 +162,26 @@ public interface Kvorum extends AutoCloseable {
      * never fails.
      */
     <T> Optional<T> take(String key, Class<T> type);
+
+    /** Runs a function once per key, and keeps its result for a day; see {@link #once(String, Class, Supplier, OnceOptions)}. */
+    default <T> T once(String key, Class<T> type, Supplier<T> function) {
+        return once(key, type, function, OnceOptions.DEFAULT);
+    }
+
+    /**
+     * Runs a function once per key, and gives every caller its stored result, which may be null. A caller that arrives
+     * while the function runs waits for it. If the runner dies or stalls, the next caller runs the function again after
+     * the lease, so pass the key on to the system that has the side effect.
+     *
+     * @param function runs on the calling thread. If it throws, nothing is stored, and its exception is rethrown
+     * @throws InProgressException if another caller's function is still running when the wait ends
+     * @throws FingerprintMismatchException if the key was first used with another {@link OnceOptions#fingerprint}
+     * @throws ResultNotStoredException if the function has run, but its result could not be stored
+     * @throws RejectedException with the code {@code not_an_idempotency_key} if the key holds some other value
+     */
+    default <T> T once(String key, Class<T> type, Supplier<T> function, OnceOptions options) {
+        throw new UnsupportedOperationException("This client does not support once()");
+    }
 
     /**
      * Sends any number of operations together, which is much faster than sending them one by one. A batch is not a

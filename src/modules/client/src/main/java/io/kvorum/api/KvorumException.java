@@ -3,8 +3,8 @@ package io.kvorum.api;
 import java.util.Optional;
 
 /**
- * The failure of a request. After an {@link UnknownOutcomeException}, a write may have been applied. After any other
- * subclass, nothing was applied.
+ * The failure of a request. After an {@link UnknownOutcomeException}, a write may have been applied. After a
+ * {@link ResultNotStoredException}, the function has run. After any other subclass, nothing was applied.
  */
 public abstract class KvorumException extends RuntimeException {
     private static final long serialVersionUID = 1L;

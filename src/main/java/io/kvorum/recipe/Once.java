@@ -1,0 +1,140 @@
+package io.kvorum.recipe;
+
+import io.kvorum.client.ConditionFailedException;
+import io.kvorum.client.PutOptions;
+import io.kvorum.version.Value;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One call of {@code once}. A lease alone cannot keep a paused runner from finishing after its successor has begun. So the result replaces
+ * a pending entry by compare-and-set, a done entry is never overwritten, and every caller returns what is stored. Used on the loop.
+ */
+final class Once {
+    private static final Logger LOG = LoggerFactory.getLogger(Once.class);
+
+    /** So many failed conditions are followed up even when the time is over, which it may be only because the runner was paused. */
+    private static final int MIN_ATTEMPTS = 3;
+
+    private final Loop loop;
+    private final OnceOptions options;
+    private final OnceCallers.Caller caller;
+    private final OnceKey key;
+    private final Acquisition acquisition;
+
+    /** Until when the write of the result is retried. Set when the function has returned. */
+    private long storeUntilNanos;
+
+    Once(Loop loop, OnceCallers callers, String key, OnceOptions options) {
+        this.loop = loop;
+        this.options = options;
+        this.caller = callers.join(key, this::wake);
+        this.key = new OnceKey(loop, key, options, caller);
+        this.acquisition = new Acquisition(loop, this.key, refusal -> {}, caller::refused);
+    }
+
+    private void wake() {
+        acquisition.wakeIn(0);
+    }
+
+    /** See {@link KvSharedData#onceEncoded}. The function's future must complete on the loop. */
+    Future<Value> call(Supplier<Future<OnceResult>> function) {
+        acquisition.ask();
+        return acquisition.result()
+                .andThen(ended -> caller.stopWaiting())
+                .compose(lease -> run(function, lease), this::replay)
+                .andThen(ended -> caller.leave());
+    }
+
+    private Future<Value> replay(Throwable refusal) {
+        if (refusal instanceof OnceKey.AlreadyDoneException done) {
+            return resultOf(done.entry, null);
+        }
+        return Future.failedFuture(refusal instanceof TimeoutException
+                ? new TimeoutException("The function was not run: writing the key " + key.quoted()
+                        + " took longer than its lease. Increase OnceOptions.lease()")
+                : refusal);
+    }
+
+    private Future<Value> resultOf(OnceEntry done, Object ownResult) {
+        return done.hasResult()
+                ? Future.succeededFuture(done.result())
+                : notStored("Delete the key to run it again", ownResult, null);
+    }
+
+    private Future<Value> run(Supplier<Future<OnceResult>> function, Lease lease) {
+        return Future.succeededFuture()
+                .compose(now -> function.get())
+                .compose(result -> store(result, lease), thrown -> release(lease, thrown))
+                .andThen(ended -> {
+                    lease.end();
+                    caller.wakeWaiters();
+                });
+    }
+
+    private Future<Value> release(Lease lease, Throwable thrown) {
+        return lease.release()
+                .onFailure(failure -> LOG.warn(
+                        "Failed to release the key {}, so its next caller may wait until the lease expires. Cause: {}",
+                        key.quoted(),
+                        failure.getMessage()))
+                .transform(released -> Future.failedFuture(thrown));
+    }
+
+    private Future<Value> store(OnceResult result, Lease lease) {
+        storeUntilNanos = loop.clock().nanoTime() + options.pendingTtl().toNanos();
+        OnceEntry done = OnceEntry.done(key.id, options.digest());
+        return result.encoded()
+                .compose(value -> finish(done.encodeWith(value), lease))
+                .compose(stored -> resultOf(stored, result.returned()), cause -> storeWithoutResult(done, lease, result, cause));
+    }
+
+    /** Keeps retries from running the function again. This may still find a result: another runner's, or one that was in doubt. */
+    private Future<Value> storeWithoutResult(OnceEntry done, Lease lease, OnceResult result, Throwable cause) {
+        return finish(done.encode(), lease).transform(stored -> stored.succeeded() && stored.result().hasResult()
+                ? Future.succeededFuture(stored.result().result())
+                : notStored(cause.getMessage(), result.returned(), cause));
+    }
+
+    /** Writes a done entry unless the key already has one, and yields the one that is stored. */
+    private Future<OnceEntry> finish(Value done, Lease lease) {
+        Promise<OnceEntry> stored = Promise.promise();
+        follow(write(done, PutOptions.DEFAULT.ifMatch(lease.etag())), 1, done, stored);
+        return stored.future();
+    }
+
+    private void follow(Future<OnceEntry> attempt, int number, Value done, Promise<OnceEntry> stored) {
+        attempt.onComplete(stored::complete, failure -> {
+            boolean hasTime = loop.clock().nanoTime() - storeUntilNanos < 0;
+            boolean retries = failure instanceof ConditionFailedException
+                    ? hasTime || number < MIN_ATTEMPTS
+                    : hasTime && Retries.isTransient(failure);
+            if (retries) {
+                loop.scheduler().after(loop.backoffMillis(number), () -> follow(readAndWrite(done), number + 1, done, stored));
+            } else {
+                stored.fail(failure);
+            }
+        });
+    }
+
+    /** The first runner to finish wins, so this also replaces the pending entry of a runner that has taken over. */
+    private Future<OnceEntry> readAndWrite(Value done) {
+        return key.read(null).compose(read -> {
+            OnceEntry found = read.found() ? key.entry(read) : null;
+            return found != null && found.isDone() ? Future.succeededFuture(found) : write(done, LeasedKey.ifUnchanged(read));
+        });
+    }
+
+    private Future<OnceEntry> write(Value done, PutOptions condition) {
+        return loop.client().put(key.key, done, condition.ttl(options.resultTtl())).map(written -> OnceEntry.of(done));
+    }
+
+    private Future<Value> notStored(String detail, Object result, Throwable cause) {
+        String message = "The function for the key " + key.quoted() + " has run, but its result could not be stored. ";
+        return Future.failedFuture(new ResultNotStoredException(message + detail, result, cause));
+    }
+}

@@ -1,0 +1,95 @@
+package io.kvorum.recipe;
+
+import io.kvorum.client.ConditionFailedException;
+import io.kvorum.client.GetResult;
+import io.kvorum.client.PutResult;
+import io.kvorum.client.RejectedException;
+import io.kvorum.runtime.PlainJson;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+
+/** One caller's access to an idempotency key, whose pending entry is a lease. Used on the loop. */
+final class OnceKey extends LeasedKey {
+    /** The caller's fingerprint as it is stored; null if there is none. */
+    private final String digest;
+
+    private final OnceCallers.Caller caller;
+
+    /** Ends an {@link Acquisition}, because the function has already run. */
+    static final class AlreadyDoneException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        final transient OnceEntry entry;
+
+        AlreadyDoneException(OnceEntry entry) {
+            super(null, null, false, false);
+            this.entry = entry;
+        }
+    }
+
+    OnceKey(Loop loop, String key, OnceOptions options, OnceCallers.Caller caller) {
+        super(loop, key, options.forLease());
+        this.digest = options.digest();
+        this.caller = caller;
+    }
+
+    @Override
+    Future<PutResult> take(GetResult read) {
+        // Of a burst of duplicates only the first writes, because concurrent conditional writes to one key slow each other down.
+        return read.found() || caller.latestClaim().isComplete()
+                ? claimIfFree(read)
+                : caller.latestClaim().transform(ended -> read(null)).compose(this::claimIfFree);
+    }
+
+    private Future<PutResult> claimIfFree(GetResult read) {
+        if (read.found() && !isOurs(read)) {
+            return refuse(read);
+        }
+        // The winner of a race may have another fingerprint or be done, which even a caller that does not wait must learn.
+        return caller.claiming(claim(read))
+                .recover(failure -> failure instanceof ConditionFailedException
+                        ? read(null).compose(this::refuse)
+                        : Future.failedFuture(failure));
+    }
+
+    private Future<PutResult> refuse(GetResult read) {
+        if (!read.found()) {
+            return inProgress("another caller");
+        }
+        OnceEntry entry = entry(read);
+        return entry.isDone() ? Future.failedFuture(new AlreadyDoneException(entry)) : inProgress(entry.holder());
+    }
+
+    private Future<PutResult> inProgress(String holder) {
+        return Future.failedFuture(new InProgressException("The function for the key " + quoted() + " is still being run by "
+                + PlainJson.text(holder) + ". Try again later, or increase maxWait"));
+    }
+
+    /** Returns the entry that a read has found. Throws if the key is not for this caller to use. */
+    OnceEntry entry(GetResult found) {
+        OnceEntry entry = OnceEntry.of(found.value());
+        if (!entry.isPending() && !entry.isDone()) {
+            throw new RejectedException("not_an_idempotency_key",
+                    "The key " + quoted() + " contains a value that once() did not write. Delete it, or use another key");
+        }
+        if (entry.contradicts(digest)) {
+            throw new FingerprintMismatchException(
+                    "The key " + quoted() + " was first used with another fingerprint. Use a new key for a different request");
+        }
+        return entry;
+    }
+
+    String quoted() {
+        return PlainJson.text(key);
+    }
+
+    @Override
+    JsonObject ours(boolean renewed) {
+        return OnceEntry.pending(super.ours(renewed), digest).document();
+    }
+
+    @Override
+    boolean isOurs(GetResult read) {
+        return read.found() && OnceEntry.of(read.value()).isLeaseOf(id);
+    }
+}

@@ -1,0 +1,18 @@
+package io.kvorum.recipe;
+
+/** Indicates that the function of {@code once} has run, but that its result is not known to be stored. */
+public final class ResultNotStoredException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final transient Object result;
+
+    ResultNotStoredException(String message, Object result, Throwable cause) {
+        super(message, cause, false, false);
+        this.result = result;
+    }
+
+    /** Returns what this caller's function returned, or null if an earlier caller ran the function. */
+    public Object result() {
+        return result;
+    }
+}

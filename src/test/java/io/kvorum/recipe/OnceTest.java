@@ -1,0 +1,282 @@
+package io.kvorum.recipe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.client.MemoryKvClient;
+import io.kvorum.client.MemoryKvClient.Fault;
+import io.kvorum.client.PutOptions;
+import io.kvorum.client.RejectedException;
+import io.kvorum.client.UnavailableException;
+import io.kvorum.port.Scheduler;
+import io.kvorum.testing.Seeds;
+import io.kvorum.version.Value;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Idempotency keys in virtual time, while runners stall and answers get lost. */
+class OnceTest {
+    private static final long PENDING_MILLIS = 30_000;
+    private static final OnceOptions NO_WAIT = OnceOptions.DEFAULT.maxWait(Duration.ZERO);
+
+    private final WatchedCluster cluster = new WatchedCluster();
+    private final MemoryKvClient stored = cluster.key("k");
+    private final Program ada = new Program();
+    private final Program bob = new Program();
+    private final Promise<String> slow = Promise.promise();
+    private int runs;
+
+    /** A process with a client of its own. While it is paused, its timers do not fire. */
+    private final class Program implements Scheduler {
+        private final Loop loop = new Loop(cluster, cluster.time.clock(), this, cluster.program().loop.entropy());
+        private final OnceCallers callers = new OnceCallers(loop, () -> {});
+        private Future<Void> awake = Future.succeededFuture();
+
+        Future<String> once(String result) {
+            return once(Future.succeededFuture(result), OnceOptions.DEFAULT);
+        }
+
+        Future<String> once(Future<String> result, OnceOptions options) {
+            return once("k", result, options);
+        }
+
+        Future<String> once(String key, Future<String> result, OnceOptions options) {
+            return new Once(loop, callers, key, options)
+                    .call(() -> {
+                        runs++;
+                        return result.map(text -> new OnceResult(text, OnceCodec::encode));
+                    })
+                    .map(value -> OnceCodec.decode(value, String.class));
+        }
+
+        /** Returns the promise that resumes the process. */
+        Promise<Void> pause() {
+            Promise<Void> resumed = Promise.promise();
+            awake = resumed.future();
+            return resumed;
+        }
+
+        @Override
+        public void soon(Runnable task) {
+            after(0, task);
+        }
+
+        @Override
+        public Cancellable after(long millis, Runnable task) {
+            return cluster.time.scheduler().after(millis, () -> awake.onSuccess(now -> task.run()));
+        }
+    }
+
+    private Future<String> adaIsRunning() {
+        Future<String> call = ada.once(slow.future(), OnceOptions.DEFAULT.holder("Ada").fingerprint("abc"));
+        cluster.time.advance(100);
+        assertThat(runs).isOne();
+        return call;
+    }
+
+    private Throwable failureOf(Future<?> call) {
+        cluster.time.runUntil(call::isComplete, 2 * PENDING_MILLIS);
+        assertThat(call.failed()).isTrue();
+        return call.cause();
+    }
+
+    private void assertNotStored(Future<?> call, String result) {
+        assertThat(failureOf(call)).hasMessageContaining("has run")
+                .isInstanceOfSatisfying(ResultNotStoredException.class, lost -> assertThat(lost.result()).isEqualTo(result));
+    }
+
+    @Test
+    void later_callers_get_the_first_result_for_a_day() {
+        assertThat(cluster.await(ada.once("first"))).isEqualTo("first");
+        assertThat(cluster.time.pendingTimers()).isZero();
+        cluster.time.advance(Duration.ofHours(23).toMillis());
+        assertThat(cluster.await(bob.once("second"))).isEqualTo("first");
+        assertThat(runs).isOne();
+
+        cluster.time.advance(Duration.ofHours(1).toMillis());
+        assertThat(cluster.await(bob.once("third"))).isEqualTo("third");
+    }
+
+    @Test
+    void the_stored_form_is_the_one_that_all_languages_share() {
+        String digest = "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad";
+        Future<String> call = adaIsRunning();
+        JsonObject pending = new JsonObject(stored.value().asText());
+        String id = pending.getString("id");
+        assertThat(pending).isEqualTo(JsonObject.of("once", "pending", "holder", "Ada", "id", id, "renewed", false, "fingerprint", digest));
+
+        slow.complete(null);
+        assertThat(cluster.await(call)).isNull();
+        assertThat(new JsonObject(stored.value().asText())).isEqualTo(JsonObject.of("once", "done", "id", id, "fingerprint", digest, "result", null));
+        assertThat(cluster.await(bob.once("second"))).isNull();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_caller_waits_for_a_function_that_outlasts_its_lease(WatchedCluster.Watching watching) {
+        cluster.watching = watching;
+        adaIsRunning();
+        Future<String> patient = bob.once(slow.future(), OnceOptions.DEFAULT.maxWait(Duration.ofHours(1)));
+        assertThat(failureOf(bob.once("second"))).isInstanceOf(InProgressException.class).hasMessageContaining("Ada");
+
+        slow.complete("first");
+        cluster.time.advance(watching == WatchedCluster.Watching.WORKS ? 40 : 600);
+        assertThat(patient.result()).isEqualTo("first");
+        assertThat(runs).isOne();
+        assertThat(cluster.streams).isEmpty();
+    }
+
+    @Test
+    void a_function_that_fails_leaves_the_key_to_the_next_caller() {
+        Future<String> first = adaIsRunning();
+        Exception declined = new TimeoutException("declined");
+        slow.fail(declined);
+
+        assertThat(failureOf(first)).isSameAs(declined);
+        assertThat(cluster.await(bob.once(Future.succeededFuture("second"), NO_WAIT))).isEqualTo("second");
+    }
+
+    @Test
+    void a_waiter_takes_over_from_a_killed_runner_after_lease_and_margin() {
+        adaIsRunning();
+        ada.pause();
+        Future<String> waiter = bob.once("second");
+        cluster.time.advance(PENDING_MILLIS - 200);
+        assertThat(runs).isOne();
+        assertThat(cluster.await(waiter)).isEqualTo("second");
+    }
+
+    @Test
+    void a_paused_runner_that_finishes_late_returns_the_stored_result() {
+        Future<String> late = adaIsRunning();
+        Promise<Void> resume = ada.pause();
+        assertThat(cluster.await(bob.once("second"))).isEqualTo("second");
+
+        resume.complete();
+        slow.complete("first");
+        assertThat(cluster.await(late)).isEqualTo("second");
+        assertThat(cluster.await(bob.once("third"))).isEqualTo("second");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_paused_runner_that_finishes_first_wins_whatever_becomes_of_its_successor(boolean successorFails) {
+        Future<String> paused = adaIsRunning();
+        Promise<Void> resume = ada.pause();
+        Promise<String> slower = Promise.promise();
+        Future<String> successor = bob.once(slower.future(), OnceOptions.DEFAULT);
+        cluster.time.advance(PENDING_MILLIS + 1000);
+        assertThat(runs).isEqualTo(2);
+
+        resume.complete();
+        slow.complete("first");
+        assertThat(cluster.await(paused)).isEqualTo("first");
+        slower.handle(successorFails ? Future.failedFuture("declined") : Future.succeededFuture("second"));
+        assertThat(cluster.await(successor.otherwise(Throwable::getMessage))).isEqualTo(successorFails ? "declined" : "first");
+        assertThat(cluster.await(bob.once("third"))).isEqualTo("first");
+    }
+
+    @Test
+    void a_late_runner_does_not_return_the_result_of_another_request() {
+        Future<String> late = adaIsRunning();
+        stored.purge();
+        cluster.await(bob.once(Future.succeededFuture("second"), NO_WAIT.fingerprint("other")));
+
+        slow.complete("first");
+        assertNotStored(late, "first");
+        assertThat(cluster.await(bob.once("third"))).isEqualTo("second");
+    }
+
+    @Test
+    void a_renewal_does_not_undo_a_result_whose_answer_is_late() {
+        adaIsRunning();
+        stored.plan(Fault.ANSWER_LATE);
+        slow.complete("first");
+        cluster.time.advance(PENDING_MILLIS);
+        assertThat(cluster.await(bob.once("second"))).isEqualTo("first");
+    }
+
+    @Test
+    void another_fingerprint_is_refused_in_a_race_while_pending_and_when_done() {
+        Future<String> first = ada.once(slow.future(), NO_WAIT.fingerprint("one"));
+        OnceOptions other = NO_WAIT.fingerprint("other");
+        assertThat(failureOf(bob.once(slow.future(), other))).isInstanceOf(FingerprintMismatchException.class);
+        assertThat(failureOf(ada.once(slow.future(), other))).isInstanceOf(FingerprintMismatchException.class);
+        slow.complete("first");
+        cluster.await(first);
+        assertThat(failureOf(bob.once(slow.future(), other))).isInstanceOf(FingerprintMismatchException.class);
+        assertThat(runs).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\"text\"", "7", "null", "[]", "{\"once\":true}"})
+    void a_key_with_another_value_is_refused_and_kept(String json) {
+        cluster.await(cluster.put("k", Value.json(json), PutOptions.DEFAULT));
+        assertThat(failureOf(ada.once("first"))).isInstanceOfSatisfying(RejectedException.class, refusal -> assertThat(refusal.codeText()).isEqualTo("not_an_idempotency_key"));
+        assertThat(stored.value()).isEqualTo(Value.json(json));
+        assertThat(runs).isZero();
+    }
+
+    @Test
+    void a_result_that_cannot_be_encoded_is_reported_and_not_computed_again() {
+        assertNotStored(ada.once("\ud800"), "\ud800");
+        assertNotStored(bob.once("second"), null);
+        assertThat(runs).isOne();
+    }
+
+    @Test
+    void an_outage_is_reported_with_the_result_if_the_function_has_run_and_otherwise_runs_nothing() {
+        Future<String> call = adaIsRunning();
+        stored.otherwise(() -> Fault.REFUSED);
+        slow.complete("first");
+        cluster.time.advance(PENDING_MILLIS - 1000);
+        assertThat(call.isComplete()).isFalse();
+        assertNotStored(call, "first");
+
+        assertThat(failureOf(bob.once("second"))).isInstanceOf(UnavailableException.class);
+        assertThat(runs).isOne();
+    }
+
+    @Test
+    void lost_and_late_writes_neither_repeat_a_function_nor_split_its_callers() {
+        List<Fault> faults = List.of(Fault.NONE, Fault.NONE, Fault.REFUSED, Fault.ANSWER_LOST, Fault.REQUEST_LATE);
+        Seeds.forEach(100, (random, number) -> {
+            String key = "k" + number;
+            runs = 0;
+            cluster.key(key).otherwise(() -> {
+                ada.after(random.nextInt(200), cluster.key(key)::deliver);
+                return faults.get(random.nextInt(faults.size()));
+            });
+            List<Future<String>> calls = IntStream.range(0, 4)
+                    .mapToObj(i -> (i < 2 ? ada : bob).once(key, Future.succeededFuture("of " + i), OnceOptions.DEFAULT))
+                    .toList();
+            assertThat(calls.stream().map(cluster::await).distinct()).hasSize(1);
+            assertThat(runs).isOne();
+        });
+    }
+
+    @Test
+    void waiting_for_many_keys_takes_few_watches_and_a_bounded_rate_of_reads() {
+        List<Future<String>> calls = Stream.of(ada, bob)
+                .flatMap(program -> IntStream.range(0, 1000).mapToObj(i -> program.once("k" + i, slow.future(), OnceOptions.DEFAULT)))
+                .toList();
+        cluster.time.advance(1000);
+        cluster.requests = 0;
+        cluster.time.advance(4000);
+        assertThat(cluster.requests).isLessThan(2500);
+        assertThat(cluster.streams).hasSize(LockWatches.MAX_OWN_WATCHES);
+
+        slow.complete("first");
+        cluster.await(Future.all(calls));
+        assertThat(runs).isEqualTo(1000);
+    }
+}
