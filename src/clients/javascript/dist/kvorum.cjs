@@ -35,6 +35,8 @@ __export(node_exports, {
   DELETE: () => DELETE,
   Entry: () => Entry,
   FencedLock: () => FencedLock,
+  FingerprintMismatchError: () => FingerprintMismatchError,
+  InProgressError: () => InProgressError,
   Kvorum: () => Kvorum2,
   KvorumError: () => KvorumError,
   LockHeldError: () => LockHeldError,
@@ -42,6 +44,7 @@ __export(node_exports, {
   Operation: () => Operation,
   Outcome: () => Outcome,
   RejectedError: () => RejectedError,
+  ResultNotStoredError: () => ResultNotStoredError,
   SiblingsError: () => SiblingsError,
   UnavailableError: () => UnavailableError,
   UnknownOutcomeError: () => UnknownOutcomeError,
@@ -285,6 +288,23 @@ var LockHeldError = class extends KvorumError {
   name = "LockHeldError";
   code = "lock_held";
 };
+var InProgressError = class extends KvorumError {
+  name = "InProgressError";
+  code = "in_progress";
+};
+var FingerprintMismatchError = class extends KvorumError {
+  name = "FingerprintMismatchError";
+  code = "fingerprint_mismatch";
+};
+var ResultNotStoredError = class extends KvorumError {
+  name = "ResultNotStoredError";
+  code = "result_not_stored";
+  /**
+   * What the function returned. Only the caller that ran it has this.
+   * @type {any}
+   */
+  result;
+};
 var SiblingsError = class extends KvorumError {
   name = "SiblingsError";
   code = "siblings";
@@ -316,6 +336,12 @@ function proxyError(status, { isWrite = false } = {}) {
   const message = `HTTP ${status} is not a complete Kvorum response. Check that the address points to a node or its proxy`;
   if (isWrite && !isRefusal) return new UnknownOutcomeError(message, { code: "", status });
   return new UnavailableError(message, { code: "", status });
+}
+function isTransient(error) {
+  if (error instanceof RejectedError) return error.code === "level_not_reached";
+  if (error instanceof FingerprintMismatchError || error instanceof ResultNotStoredError)
+    return false;
+  return error instanceof KvorumError;
 }
 function closedError() {
   return new RejectedError("The client is closed", { code: "closed" });
@@ -372,7 +398,9 @@ function utf8Length(text) {
   return Buffer2 ? Buffer2.byteLength(text) : toUtf8(text).length;
 }
 function randomHex() {
-  const bytes = crypto.getRandomValues(new Uint8Array(8));
+  return toHex(crypto.getRandomValues(new Uint8Array(8)));
+}
+function toHex(bytes) {
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 function crc32Hex(text) {
@@ -2692,6 +2720,11 @@ var Dispatcher = class {
   #urgentOutbox;
   #admission;
   #running = 0;
+  /**
+   * The running work for which close() waits beyond its timeout, and by how much.
+   * @type {Map<Promise<unknown>, number>}
+   */
+  #gracePeriods = /* @__PURE__ */ new Map();
   #drained = new Deferred();
   #intake = new AbortController();
   /** Aborts when the client begins to close. */
@@ -2735,6 +2768,16 @@ var Dispatcher = class {
     } finally {
       this.#recordEnd();
     }
+  }
+  /**
+   * Has close() wait longer for work that would be costly to cut off.
+   * @template T
+   * @param {Promise<T>} work
+   * @param {number} gracePeriod
+   */
+  withGracePeriod(work, gracePeriod) {
+    this.#gracePeriods.set(work, gracePeriod);
+    return work.finally(() => this.#gracePeriods.delete(work));
   }
   #recordEnd() {
     this.#running--;
@@ -2786,6 +2829,8 @@ var Dispatcher = class {
     const deadline = new Deadline(timeout);
     deadline.setQueue(this.#outbox);
     if (this.#running > 0) await deadline.wait(this.#drained.promise);
+    if (this.#gracePeriods.size > 0)
+      await Promise.all(Array.from(this.#gracePeriods, ([work, period]) => wait(work, period)));
     await this.cluster.close();
   }
 };
@@ -2795,6 +2840,8 @@ function throwIfFailed({ error }, { signal }) {
 }
 
 // src/lease.js
+var CHECK_INTERVAL = 500;
+var MAX_RETRY_DELAY = 500;
 var MIN_LEASE = 1e3;
 var MAX_RENEWAL_TIMEOUT = 2e3;
 var MAX_RELEASE_ATTEMPTS = 3;
@@ -2802,13 +2849,20 @@ var Lease = class {
   fencingToken = 0n;
   /** Until when the key stays, even after a release. */
   keptUntil = 0;
+  id = randomHex() + randomHex();
+  /**
+   * That of the last value which is known to be this contender's.
+   * @type {string | undefined}
+   */
+  etag;
+  /**
+   * Why the last renewal failed, if it did.
+   * @type {Error | undefined}
+   */
+  renewalError;
   #dispatcher;
-  #key;
-  #id = randomHex() + randomHex();
+  #subject;
   #holder;
-  #ttl;
-  /** @type {string | undefined} */
-  #etag;
   #mayBeWritten = false;
   #expiry = 0;
   #leaps = new LeapDetector();
@@ -2816,37 +2870,41 @@ var Lease = class {
   #mayHaveSlept = false;
   /**
    * @param {Dispatcher} dispatcher
-   * @param {string} name
+   * @param {Subject} subject
    * @param {import('./locks.js').LockOptions} options
    */
-  constructor(dispatcher, name, options) {
+  constructor(dispatcher, subject, options) {
     const { lease = 2e4, margin = 1e4, atLeast = 0, holder = describeProcess() } = options;
-    checkType("A lock's name", name, "string");
-    this.name = name;
     this.duration = checkDuration("lease", lease, { min: MIN_LEASE });
     this.atLeast = checkDuration("atLeast", atLeast, { min: 0 });
-    this.#ttl = lease + checkDuration("margin", margin, { min: 0 });
+    this.ttl = lease + checkDuration("margin", margin, { min: 0 });
     this.#dispatcher = dispatcher;
-    this.#key = `lock:${name}`;
+    this.#subject = subject;
     this.#holder = String(holder);
   }
   remaining() {
     return this.#expiry - now();
   }
-  timeToRenewal() {
+  #timeToRenewal() {
     if (this.#leaps.poll()) this.#mayHaveSlept = true;
     return this.#mayHaveSlept ? 0 : this.remaining() - this.duration * 2 / 3;
   }
   /**
-   * Makes one attempt. The signal does not abort the write, because a release needs its result.
-   * @param {AbortSignal} signal
+   * The fields tell a pending entry from the result that replaces it, which has the same id.
+   * @param {Entry} entry
    */
-  async acquire(signal) {
-    const found = await this.#read({ signal });
-    if (found && found.value?.id !== this.#id) throw this.#heldError(found.value);
-    signal.throwIfAborted();
+  owns({ value }) {
+    const fields = Object.entries({ ...this.#subject.fields, id: this.id });
+    return fields.every(([name, expected]) => value?.[name] === expected);
+  }
+  /**
+   * Makes one attempt, and returns false if another contender was faster. It takes no signal,
+   * because a release needs the write's result.
+   * @param {Entry | undefined} found the key's entry, which must be this contender's own
+   */
+  async acquire(found) {
     const condition = found ? { ifMatch: found.etag } : { ifAbsent: true };
-    const ttl = Math.max(this.#ttl, this.atLeast);
+    const ttl = Math.max(this.ttl, this.atLeast);
     this.#expiry = now() + this.duration;
     let written;
     try {
@@ -2854,43 +2912,67 @@ var Lease = class {
     } catch (error) {
       if (error instanceof UnknownOutcomeError) this.#mayBeWritten = true;
       if (!(error instanceof ConditionFailedError)) throw error;
-      throw new LockHeldError(`The lock "${this.name}" was just acquired by another client`);
+      return false;
     }
     this.#mayBeWritten = true;
-    this.#etag = written?.etag;
+    this.etag = written?.etag;
     if (!written?.etag || !written.timestamp || this.remaining() <= 0) {
       throw new UnavailableError(
-        `Acquiring the lock "${this.name}" took longer than its lease. Increase the lease`
+        `Acquiring the ${this.#subject.label} took longer than its lease. Increase the lease`
       );
     }
     this.fencingToken = packed(written.timestamp);
+    return true;
+  }
+  /**
+   * Renews the lease until the signal aborts, the lease runs out, or the key is lost.
+   * @param {AbortSignal} signal
+   * @returns {Promise<string | undefined>} why the key is lost, if it is
+   */
+  async keepRenewing(signal) {
+    while (!signal.aborted && this.#isRenewable()) {
+      const dueIn = this.#timeToRenewal();
+      const retryDelay = this.renewalError ? Math.min(this.duration / 10, MAX_RETRY_DELAY) : 0;
+      try {
+        await sleep(Math.max(Math.min(dueIn, CHECK_INTERVAL), retryDelay), { signal, ref: false });
+        if (dueIn > CHECK_INTERVAL || !this.#isRenewable()) continue;
+        const lossReason = await this.#renew(signal);
+        this.renewalError = void 0;
+        if (lossReason) return lossReason;
+      } catch (error) {
+        this.renewalError = error;
+      }
+    }
+    return void 0;
+  }
+  #isRenewable() {
+    return this.#subject.mayLapse || this.remaining() > 0;
   }
   /**
    * Makes one attempt.
    * @param {AbortSignal} signal
-   * @returns {Promise<string | undefined>} why the lock is lost, if it is
+   * @returns {Promise<string | undefined>} why the key is lost, if it is
    */
-  async renew(signal) {
+  async #renew(signal) {
     const expiry = now() + this.duration;
-    const ttl = Math.max(this.#ttl, this.keptUntil - now());
+    const ttl = Math.max(this.ttl, this.keptUntil - now());
     const timeout = Math.min(this.duration / 4, MAX_RENEWAL_TIMEOUT);
     const options = { timeout, signal, urgent: true };
     try {
-      const renewal = this.#put({ renewed: true }, { ifMatch: this.#etag, ttl });
+      const renewal = this.#put({ renewed: true }, { ifMatch: this.etag, ttl });
       const written = await this.#execute(renewal, options);
       if (!written?.etag) return "The lease expired before the node responded";
-      this.#etag = written.etag;
-      if (this.remaining() > 0) this.#expiry = expiry;
+      this.etag = written.etag;
+      if (this.#isRenewable()) this.#expiry = expiry;
       this.#mayHaveSlept = false;
       return void 0;
     } catch (error) {
       if (!(error instanceof ConditionFailedError)) throw error;
     }
-    const found = await this.#read(options);
+    const found = await this.read(options);
     if (!found) return "The lock's key no longer exists";
-    if (found.value?.id !== this.#id || !found.value.renewed)
-      return "The lock is now held by another owner";
-    this.#etag = found.etag;
+    if (!this.owns(found) || !found.value.renewed) return "The lock is now held by another owner";
+    this.etag = found.etag;
     return void 0;
   }
   /** A failure is only logged, because the key then expires. */
@@ -2898,22 +2980,22 @@ var Lease = class {
     if (!this.#mayBeWritten) return;
     try {
       for (let attempt = 0; attempt < MAX_RELEASE_ATTEMPTS; attempt++) {
-        if (this.#etag && await this.#releaseIfMatch(this.#etag)) return;
-        const found = await this.#read({ urgent: true });
-        if (found?.value?.id !== this.#id) return;
-        this.#etag = found.etag;
+        if (this.etag && await this.#releaseIfMatch(this.etag)) return;
+        const found = await this.read({ urgent: true });
+        if (!found || !this.owns(found)) return;
+        this.etag = found.etag;
       }
     } catch (error) {
       if (error.code === "closed") return;
       console.warn(
-        `kvorum: the lock ${JSON.stringify(this.name)} could not be released, and will expire. ` + error.message
+        `kvorum: the ${this.#subject.label} could not be released, and will expire. ` + error.message
       );
     }
   }
   /** @param {string} ifMatch */
   #releaseIfMatch(ifMatch) {
     const ttl = this.keptUntil - now();
-    const release = ttl >= 1 ? this.#put({ renewed: true, released: true }, { ifMatch, ttl }) : Operation.delete(this.#key, { ifMatch });
+    const release = ttl >= 1 ? this.#put({ renewed: true, released: true }, { ifMatch, ttl }) : Operation.delete(this.#subject.key, { ifMatch });
     return wasApplied(this.#execute(release, { urgent: true }));
   }
   /**
@@ -2921,11 +3003,12 @@ var Lease = class {
    * @param {import('./operations.js').WriteOptions} options
    */
   #put(state, options) {
-    return Operation.put(this.#key, { holder: this.#holder, id: this.#id, ...state }, options);
+    const { key, fields } = this.#subject;
+    return Operation.put(key, { ...fields, holder: this.#holder, id: this.id, ...state }, options);
   }
   /** @param {DispatchOptions} options */
-  #read(options) {
-    return this.#execute(Operation.get(this.#key, { linearizable: true }), options);
+  read(options) {
+    return this.#execute(Operation.get(this.#subject.key, { linearizable: true }), options);
   }
   /**
    * @param {Operation} operation
@@ -2935,12 +3018,6 @@ var Lease = class {
     const { entry } = await this.#dispatcher.execute(operation, options);
     return entry;
   }
-  /** @param {any} value */
-  #heldError(value) {
-    const state = value?.holder ? `is held by ${value.holder}` : `is blocked by another kind of value in "${this.#key}"`;
-    const suffix = value?.released ? ", for its minimum hold time" : "";
-    return new LockHeldError(`The lock "${this.name}" ${state}${suffix}`);
-  }
 };
 function describeProcess() {
   const { pid, env } = globalThis.process ?? {};
@@ -2949,8 +3026,6 @@ function describeProcess() {
 }
 
 // src/lock.js
-var CHECK_INTERVAL = 500;
-var MAX_RETRY_DELAY = 500;
 var FencedLock = class {
   #dispatcher;
   #lease;
@@ -2960,18 +3035,17 @@ var FencedLock = class {
   #loss = new AbortController();
   /** @type {Promise<void> | undefined} */
   #release;
-  /** @type {Error | undefined} */
-  #renewalError;
   #cancelExpiryCheck = () => {
   };
   #removeCloseListener;
   /**
    * @param {import('./dispatcher.js').Dispatcher} dispatcher
+   * @param {string} name
    * @param {import('./lease.js').Lease} lease
    * @param {{ onReleased(): void, onLost(): void }} listener
    */
-  constructor(dispatcher, lease, listener) {
-    this.name = lease.name;
+  constructor(dispatcher, name, lease, listener) {
+    this.name = name;
     this.#dispatcher = dispatcher;
     this.#lease = lease;
     this.#listener = listener;
@@ -3025,7 +3099,8 @@ var FencedLock = class {
   }
   #checkExpiry() {
     if (this.#lease.remaining() > 0) return;
-    const detail = this.#renewalError ? `. Last error: ${this.#renewalError.message}` : "";
+    const { renewalError } = this.#lease;
+    const detail = renewalError ? `. Last error: ${renewalError.message}` : "";
     this.#lose(`The lease was not renewed in time${detail}`);
   }
   #watchExpiry() {
@@ -3034,21 +3109,9 @@ var FencedLock = class {
     this.#cancelExpiryCheck = startTimer(delay, () => this.#watchExpiry(), { ref: false });
   }
   async #keepRenewing() {
-    const lease = this.#lease;
-    const { signal } = this.#holding;
-    while (this.isHeld()) {
-      const dueIn = lease.timeToRenewal();
-      const retryDelay = this.#renewalError ? Math.min(lease.duration / 10, MAX_RETRY_DELAY) : 0;
-      try {
-        await sleep(Math.max(Math.min(dueIn, CHECK_INTERVAL), retryDelay), { signal, ref: false });
-        if (dueIn > CHECK_INTERVAL || !this.isHeld()) continue;
-        const lossReason = await lease.renew(signal);
-        if (lossReason) this.#lose(lossReason);
-        this.#renewalError = void 0;
-      } catch (error) {
-        this.#renewalError = error;
-      }
-    }
+    const lossReason = await this.#lease.keepRenewing(this.#holding.signal);
+    if (lossReason) this.#lose(lossReason);
+    else this.#checkExpiry();
   }
   #stopHolding() {
     this.#holding.abort();
@@ -3122,28 +3185,31 @@ var Locks = class {
     const dispatcher = this.#dispatcher;
     const maxWait = options.maxWait ?? (options.atLeast ? 0 : DEFAULT_MAX_WAIT);
     const deadline = now() + checkDuration("maxWait", maxWait, { min: 0 });
-    const lease = new Lease(dispatcher, name, options);
+    checkType("A lock's name", name, "string");
+    const subject = { key: keyOf(name), label: `lock ${JSON.stringify(name)}` };
+    const lease = new Lease(dispatcher, subject, options);
     return withAnySignal(
       [options.signal, dispatcher.closing],
-      (signal) => dispatcher.track(() => this.#poll(lease, { deadline, signal }))
+      (signal) => dispatcher.track(() => this.#poll(name, lease, { deadline, signal }))
     );
   }
   /**
+   * @param {string} name
    * @param {Lease} lease
    * @param {{ deadline: number, signal: AbortSignal }} limits
    */
-  async #poll(lease, { deadline, signal }) {
-    const turn = this.#waiters.join(lease.name);
+  async #poll(name, lease, { deadline, signal }) {
+    const turn = this.#waiters.join(name);
     let attempt = Promise.resolve();
     try {
       await wait(turn.ready, deadline - now(), { signal });
-      let busySince = this.#justReleased.get(lease.name)?.busySince;
+      let busySince = this.#justReleased.get(name)?.busySince;
       for (let polls = 0; ; polls++) {
-        attempt = this.#dispatcher.admit(() => lease.acquire(signal));
+        attempt = this.#dispatcher.admit(() => tryAcquire(name, lease, signal));
         await wait(attempt, Infinity, { signal });
         try {
           await attempt;
-          return this.#hold(lease, turn, busySince ?? now());
+          return this.#hold(name, lease, turn, busySince ?? now());
         } catch (error) {
           if (!isTransient(error) || now() >= deadline) throw error;
         }
@@ -3160,14 +3226,15 @@ var Locks = class {
     }
   }
   /**
+   * @param {string} name
    * @param {Lease} lease
    * @param {import('./mutex.js').Turn} turn
    * @param {number} busySince
    */
-  #hold(lease, turn, busySince) {
-    return new FencedLock(this.#dispatcher, lease, {
+  #hold(name, lease, turn, busySince) {
+    return new FencedLock(this.#dispatcher, name, lease, {
       onLost: turn.leave,
-      onReleased: () => this.#handOver(lease.name, turn, busySince)
+      onReleased: () => this.#handOver(name, turn, busySince)
     });
   }
   /**
@@ -3191,9 +3258,18 @@ var Locks = class {
     turn.leave();
   }
 };
-function isTransient(error) {
-  if (error instanceof RejectedError) return error.code === "level_not_reached";
-  return error instanceof KvorumError;
+var keyOf = (name) => `lock:${name}`;
+async function tryAcquire(name, lease, signal) {
+  const found = await lease.read({ signal });
+  if (found && !lease.owns(found)) throw heldError(name, found.value);
+  signal.throwIfAborted();
+  if (!await lease.acquire(found))
+    throw new LockHeldError(`The lock "${name}" was just acquired by another client`);
+}
+function heldError(name, value) {
+  const state = value?.holder ? `is held by ${value.holder}` : `is blocked by another kind of value in "${keyOf(name)}"`;
+  const suffix = value?.released ? ", for its minimum hold time" : "";
+  return new LockHeldError(`The lock "${name}" ${state}${suffix}`);
 }
 
 // src/watch.js
@@ -3762,6 +3838,282 @@ function copy(value) {
   return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, copy(member)]));
 }
 
+// src/envelope.js
+async function hashFingerprint(fingerprint) {
+  checkType("fingerprint", fingerprint, "string");
+  if (!crypto.subtle)
+    throw new TypeError(
+      "A fingerprint needs crypto.subtle. In a browser, serve the page over HTTPS"
+    );
+  const bytes = Uint8Array.from(toUtf8(fingerprint));
+  return toHex(new Uint8Array(await crypto.subtle.digest("SHA-256", bytes)));
+}
+function encodeDone({ id, fingerprint }, result) {
+  const head = JSON.stringify({ once: "done", id, fingerprint });
+  if (result === void 0) return head;
+  const { json, base64 } = encodeValue(result);
+  return `${head.slice(0, -1)},${json ? `"result":${json}` : `"resultBase64":"${base64}"`}}`;
+}
+function decodeResult(entry, fingerprint) {
+  if (!entry) return void 0;
+  const key = JSON.stringify(entry.key);
+  const [value, sibling] = entry.siblings;
+  if (sibling !== void 0 || !["pending", "done"].includes(value?.once)) {
+    const message = `The key ${key} has a value that once() did not write. Use another key`;
+    throw new RejectedError(message, { code: "not_an_idempotency_key" });
+  }
+  if (fingerprint && value.fingerprint && value.fingerprint !== fingerprint) {
+    throw new FingerprintMismatchError(
+      `The key ${key} was used with another fingerprint. Use a new key for a new request`
+    );
+  }
+  if (value.once === "pending") return void 0;
+  if (typeof value.resultBase64 === "string") return fromBase64(value.resultBase64);
+  if ("result" in value) return value.result;
+  throw new ResultNotStoredError(
+    `The function for ${key} has run, but its result was not stored. Delete the key to run it again`
+  );
+}
+
+// src/runner.js
+var DAY = 864e5;
+var MAX_TTL_DAYS = 36500;
+var STORE_BACKOFF = { initial: 10, max: 500 };
+var MIN_STORE_TIMEOUT = 2e3;
+var Runner = class {
+  #dispatcher;
+  #ttl;
+  /** Whether a write of a done entry was attempted. The lease's ETag may then be outdated. */
+  #hasAttempted = false;
+  /**
+   * @param {import('./dispatcher.js').Dispatcher} dispatcher
+   * @param {string} key
+   * @param {import('./once.js').OnceOptions} options with the fingerprint hashed
+   */
+  constructor(dispatcher, key, options) {
+    this.#dispatcher = dispatcher;
+    this.#ttl = checkDuration("ttl", options.ttl ?? DAY);
+    if (this.#ttl > MAX_TTL_DAYS * DAY)
+      throw new RangeError(`ttl must be at most ${MAX_TTL_DAYS} days, got ${this.#ttl} ms`);
+    this.key = key;
+    this.fingerprint = options.fingerprint;
+    const fields = { once: "pending", fingerprint: this.fingerprint };
+    const label = `idempotency key ${JSON.stringify(key)}`;
+    this.lease = new Lease(dispatcher, { key, label, fields, mayLapse: true }, options);
+  }
+  /**
+   * Returns the stored result. The lease must have been acquired.
+   * @param {() => unknown} work
+   */
+  async run(work) {
+    const renewals = new AbortController();
+    void withAnySignal(
+      [renewals.signal, this.#dispatcher.cluster.signal],
+      (signal) => this.lease.keepRenewing(signal)
+    );
+    let result;
+    try {
+      result = await work();
+    } catch (error) {
+      renewals.abort();
+      await this.lease.release();
+      throw error;
+    }
+    return this.#finish(result).finally(() => renewals.abort());
+  }
+  /** @param {unknown} result */
+  async #finish(result) {
+    const deadline = now() + this.lease.ttl;
+    try {
+      return await this.#store(result ?? null, deadline);
+    } catch (cause) {
+      return this.#store(void 0, deadline).catch(() => {
+        const message = `The function for ${JSON.stringify(this.key)} has run, but its result could not be stored. Take it from this error's "result". ${cause?.message}`;
+        throw Object.assign(new ResultNotStoredError(message, {}, { cause }), { result });
+      });
+    }
+  }
+  /**
+   * @param {unknown} result
+   * @param {number} deadline
+   */
+  async #store(result, deadline) {
+    const json = encodeDone({ id: this.lease.id, fingerprint: this.fingerprint }, result);
+    const { signal } = this.#dispatcher.cluster;
+    for (let attempt = 0; ; attempt++) {
+      const isLast = now() >= deadline;
+      try {
+        return await this.#replacePending(json);
+      } catch (error) {
+        if (!isTransient(error) || isLast) throw error;
+      }
+      await sleep(backoff(attempt, STORE_BACKOFF), { signal });
+    }
+  }
+  /** @param {string} json */
+  async #replacePending(json) {
+    const options = { timeout: Math.max(MIN_STORE_TIMEOUT, this.lease.duration / 4) };
+    let ifMatch = this.lease.etag;
+    if (this.#hasAttempted) {
+      const found = await this.lease.read(options);
+      const stored = decodeResult(found, this.fingerprint);
+      if (stored !== void 0) return stored;
+      ifMatch = found?.etag;
+    }
+    this.#hasAttempted = true;
+    const condition = ifMatch ? { ifMatch } : { ifAbsent: true };
+    const write = putEncoded(this.key, { json }, { ...condition, ttl: this.#ttl });
+    const { entry } = await this.#dispatcher.execute(write, options);
+    if (!entry) throw new UnavailableError("The pending entry has just expired");
+    return decodeResult(entry, this.fingerprint);
+  }
+};
+
+// src/once.js
+var ONCE_OPTIONS = [
+  "ttl",
+  "lease",
+  "margin",
+  "maxWait",
+  "fingerprint",
+  "holder",
+  "signal"
+];
+var TAKEOVER_TIME = 1e4;
+var POLL_DELAY_PER_KEY = 2;
+var Once = class {
+  #dispatcher;
+  /**
+   * Each key's next read, which its callers share. It leaves the map before it is sent, so that
+   * nobody gets a value from before their call.
+   * @type {Map<string, { due: Deferred, response: Promise<{ text?: string }> }>}
+   */
+  #polls = /* @__PURE__ */ new Map();
+  /**
+   * Each key's one attempt to acquire its lease. Many conditional writes would defeat each other.
+   * @type {Map<string, Promise<boolean>>}
+   */
+  #acquisitions = /* @__PURE__ */ new Map();
+  /** @param {import('./dispatcher.js').Dispatcher} dispatcher */
+  constructor(dispatcher) {
+    this.#dispatcher = dispatcher;
+  }
+  /**
+   * @param {string} key
+   * @param {() => unknown} work
+   * @param {OnceOptions} options
+   */
+  async call(key, work, options) {
+    const dispatcher = this.#dispatcher;
+    const fingerprint = options.fingerprint == null ? void 0 : await hashFingerprint(options.fingerprint);
+    const runner = new Runner(dispatcher, key, { ...options, fingerprint });
+    const maxWait = options.maxWait ?? runner.lease.ttl + TAKEOVER_TIME;
+    const deadline = now() + checkDuration("maxWait", maxWait, { min: 0 });
+    return dispatcher.track(async () => {
+      const stored = await withAnySignal(
+        [options.signal, dispatcher.closing],
+        (signal) => this.#awaitResultOrLease(runner, { deadline, signal })
+      );
+      if (stored !== void 0) return stored;
+      try {
+        return await dispatcher.withGracePeriod(runner.run(work), runner.lease.ttl);
+      } finally {
+        this.#polls.get(key)?.due.resolve();
+      }
+    });
+  }
+  /**
+   * Returns the stored result, or undefined once the runner has the lease.
+   * @param {Runner} runner
+   * @param {{ deadline: number, signal: AbortSignal }} limits
+   */
+  async #awaitResultOrLease(runner, { deadline, signal }) {
+    for (let polls = 0, delay = 0; ; polls++) {
+      try {
+        return await this.#attempt(runner, { delay, signal });
+      } catch (error) {
+        if (signal.aborted || !isTransient(error) || now() >= deadline) {
+          void this.#dispatcher.track(() => this.#withdraw(runner));
+          throw error;
+        }
+      }
+      const max = Math.max(POLL_BACKOFF.max, POLL_DELAY_PER_KEY * this.#polls.size);
+      delay = Math.min(backoff(polls, { ...POLL_BACKOFF, max }), deadline - now());
+    }
+  }
+  /**
+   * @param {Runner} runner
+   * @param {{ delay: number, signal: AbortSignal }} limits
+   */
+  async #attempt(runner, { delay, signal }) {
+    const { key, lease, fingerprint } = runner;
+    let found = await this.#read(key, { delay, signal });
+    if (!found || lease.owns(found)) {
+      if (await this.#acquire(runner, found, signal)) return void 0;
+      found = await this.#read(key, { delay: 0, signal });
+    }
+    const stored = decodeResult(found, fingerprint);
+    if (stored !== void 0) return stored;
+    throw new InProgressError(
+      `The function for ${JSON.stringify(key)} is being run by ${found?.value.holder ?? "another caller"}. Try again later, or increase maxWait`
+    );
+  }
+  /**
+   * Returns whether this runner got the lease.
+   * @param {Runner} runner
+   * @param {Entry | undefined} found
+   * @param {AbortSignal} signal
+   */
+  async #acquire({ key, lease }, found, signal) {
+    const rival = this.#acquisitions.get(key);
+    const acquisition = rival ?? this.#dispatcher.admit(() => lease.acquire(found)).finally(() => this.#acquisitions.delete(key));
+    this.#acquisitions.set(key, acquisition);
+    await wait(acquisition, Infinity, { signal });
+    return await acquisition && !rival;
+  }
+  /**
+   * The last attempt may still succeed, and everybody would wait for a function that nobody runs.
+   * @param {Runner} runner
+   */
+  async #withdraw({ key, lease }) {
+    await Promise.allSettled([this.#acquisitions.get(key)]);
+    await lease.release();
+  }
+  /**
+   * Reads the key after the delay, or sooner if another caller does.
+   * @param {string} key
+   * @param {{ delay: number, signal: AbortSignal }} limits
+   */
+  async #read(key, { delay, signal }) {
+    signal.throwIfAborted();
+    const { due, response } = this.#polls.get(key) ?? this.#planPoll(key);
+    try {
+      if (delay > 0) await wait(due.promise, delay, { signal });
+    } finally {
+      due.resolve();
+    }
+    await wait(response, Infinity, { signal });
+    const { text } = await response;
+    return text ? new Entry(parse(text)) : void 0;
+  }
+  /** @param {string} key */
+  #planPoll(key) {
+    const dispatcher = this.#dispatcher;
+    const due = new Deferred();
+    const response = due.promise.then(() => {
+      this.#polls.delete(key);
+      return dispatcher.admit(
+        () => dispatcher.execute(Operation.get(key, { linearizable: true }), {})
+      );
+    });
+    response.catch(() => {
+    });
+    const poll = { due, response };
+    this.#polls.set(key, poll);
+    return poll;
+  }
+};
+
 // src/pacing.js
 var MAX_KEYS = 1024;
 var IDLE_GAP = 50;
@@ -4199,6 +4551,7 @@ var Kvorum = class {
   #cluster;
   #dispatcher;
   #locks;
+  #once;
   #updateMutex = new KeyedMutex();
   #updatePacing = new PacingCache();
   #hasWarnedOfPattern = false;
@@ -4213,6 +4566,7 @@ var Kvorum = class {
     this.#cluster = new Cluster(urls, resolved, transport ?? fetchTransport(resolved.fetch));
     this.#dispatcher = new Dispatcher(this.#cluster);
     this.#locks = new Locks(this.#dispatcher);
+    this.#once = new Once(this.#dispatcher);
   }
   /**
    * Returns the key's value, or undefined if it has none.
@@ -4457,8 +4811,23 @@ var Kvorum = class {
     }
   }
   /**
+   * Runs the work once per key, and gives every caller its result as get() would return it, with
+   * null for undefined. If the work throws or its process dies, the next caller runs its own.
+   * @template T
+   * @param {string} key
+   * @param {() => T | PromiseLike<T>} work
+   * @param {OnceOptions} [options]
+   * @returns {Promise<T>}
+   */
+  async once(key, work, options = {}) {
+    checkType("A key", key, "string");
+    checkType("The second argument of once()", work, "function");
+    return this.#once.call(key, work, checkOptions(options, ONCE_OPTIONS));
+  }
+  /**
    * Waits up to the timeout for running calls, ends all watches and mirrors, and closes the
-   * connections. Open locks are left to expire, because their work may still be running.
+   * connections. Open locks are left to expire, because their work may still be running. A
+   * running once() gets its lease and margin on top of the timeout.
    */
   close() {
     return this.#dispatcher.close();
@@ -4782,6 +5151,8 @@ var Kvorum2 = class extends Kvorum {
   DELETE,
   Entry,
   FencedLock,
+  FingerprintMismatchError,
+  InProgressError,
   Kvorum,
   KvorumError,
   LockHeldError,
@@ -4789,6 +5160,7 @@ var Kvorum2 = class extends Kvorum {
   Operation,
   Outcome,
   RejectedError,
+  ResultNotStoredError,
   SiblingsError,
   UnavailableError,
   UnknownOutcomeError,

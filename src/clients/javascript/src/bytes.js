@@ -58,7 +58,11 @@ export function utf8Length(text) {
 
 /** Returns 64 random bits. */
 export function randomHex() {
-  const bytes = crypto.getRandomValues(new Uint8Array(8));
+  return toHex(crypto.getRandomValues(new Uint8Array(8)));
+}
+
+/** @param {Uint8Array} bytes */
+export function toHex(bytes) {
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 

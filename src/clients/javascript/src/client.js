@@ -8,6 +8,7 @@ import { LockHeldError, wasApplied } from './errors.js';
 import { LOCK_OPTIONS, Locks } from './locks.js';
 import { Mirror, MIRROR_OPTIONS } from './mirror.js';
 import { KeyedMutex } from './mutex.js';
+import { Once, ONCE_OPTIONS } from './once.js';
 import {
   ADD_OPTIONS,
   EXPIRY_OPTIONS,
@@ -28,6 +29,7 @@ import { openWatch, WATCH_OPTIONS } from './watch.js';
 /** @import { FencedLock } from './lock.js' */
 /** @import { LockOptions } from './locks.js' */
 /** @import { MirrorOptions } from './mirror.js' */
+/** @import { OnceOptions } from './once.js' */
 /** @import { AddOptions, ExpiryOptions, ReadOptions, WriteOptions } from './operations.js' */
 /** @import { PendingWatch, WatchOptions } from './watch.js' */
 
@@ -55,6 +57,7 @@ export class Kvorum {
   #cluster;
   #dispatcher;
   #locks;
+  #once;
   #updateMutex = new KeyedMutex();
   #updatePacing = new PacingCache();
   #hasWarnedOfPattern = false;
@@ -70,6 +73,7 @@ export class Kvorum {
     this.#cluster = new Cluster(urls, resolved, transport ?? fetchTransport(resolved.fetch));
     this.#dispatcher = new Dispatcher(this.#cluster);
     this.#locks = new Locks(this.#dispatcher);
+    this.#once = new Once(this.#dispatcher);
   }
 
   /**
@@ -331,8 +335,24 @@ export class Kvorum {
   }
 
   /**
+   * Runs the work once per key, and gives every caller its result as get() would return it, with
+   * null for undefined. If the work throws or its process dies, the next caller runs its own.
+   * @template T
+   * @param {string} key
+   * @param {() => T | PromiseLike<T>} work
+   * @param {OnceOptions} [options]
+   * @returns {Promise<T>}
+   */
+  async once(key, work, options = {}) {
+    checkType('A key', key, 'string');
+    checkType('The second argument of once()', work, 'function');
+    return this.#once.call(key, work, checkOptions(options, ONCE_OPTIONS));
+  }
+
+  /**
    * Waits up to the timeout for running calls, ends all watches and mirrors, and closes the
-   * connections. Open locks are left to expire, because their work may still be running.
+   * connections. Open locks are left to expire, because their work may still be running. A
+   * running once() gets its lease and margin on top of the timeout.
    */
   close() {
     return this.#dispatcher.close();

@@ -6,7 +6,7 @@ import { KeyQueues } from './ordering.js';
 import { Outbox } from './outbox.js';
 import { PendingItems } from './parts.js';
 import { DEFAULT_CONNECTIONS } from './settings.js';
-import { Deferred } from './time.js';
+import { Deferred, wait } from './time.js';
 
 /** @import { Ticket } from './admission.js' */
 /** @import { CallOptions, Result } from './call.js' */
@@ -31,6 +31,11 @@ export class Dispatcher {
   #urgentOutbox;
   #admission;
   #running = 0;
+  /**
+   * The running work for which close() waits beyond its timeout, and by how much.
+   * @type {Map<Promise<unknown>, number>}
+   */
+  #gracePeriods = new Map();
   #drained = new Deferred();
   #intake = new AbortController();
   /** Aborts when the client begins to close. */
@@ -78,6 +83,17 @@ export class Dispatcher {
     } finally {
       this.#recordEnd();
     }
+  }
+
+  /**
+   * Has close() wait longer for work that would be costly to cut off.
+   * @template T
+   * @param {Promise<T>} work
+   * @param {number} gracePeriod
+   */
+  withGracePeriod(work, gracePeriod) {
+    this.#gracePeriods.set(work, gracePeriod);
+    return work.finally(() => this.#gracePeriods.delete(work));
   }
 
   #recordEnd() {
@@ -132,6 +148,8 @@ export class Dispatcher {
     const deadline = new Deadline(timeout);
     deadline.setQueue(this.#outbox);
     if (this.#running > 0) await deadline.wait(this.#drained.promise);
+    if (this.#gracePeriods.size > 0)
+      await Promise.all(Array.from(this.#gracePeriods, ([work, period]) => wait(work, period)));
     await this.cluster.close();
   }
 }

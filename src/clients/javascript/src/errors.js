@@ -52,6 +52,29 @@ export class LockHeldError extends KvorumError {
   code = 'lock_held';
 }
 
+/** Another caller of once() was still running its function when the wait ended. */
+export class InProgressError extends KvorumError {
+  name = 'InProgressError';
+  code = 'in_progress';
+}
+
+/** The key of once() was used for a request with another fingerprint. Nothing was run. */
+export class FingerprintMismatchError extends KvorumError {
+  name = 'FingerprintMismatchError';
+  code = 'fingerprint_mismatch';
+}
+
+/** The function of once() has run, but its result is not known to be stored. */
+export class ResultNotStoredError extends KvorumError {
+  name = 'ResultNotStoredError';
+  code = 'result_not_stored';
+  /**
+   * What the function returned. Only the caller that ran it has this.
+   * @type {any}
+   */
+  result;
+}
+
 /** The key has several values, so the application has to merge them. */
 export class SiblingsError extends KvorumError {
   name = 'SiblingsError';
@@ -111,6 +134,17 @@ export function proxyError(status, { isWrite = false } = {}) {
     'Check that the address points to a node or its proxy';
   if (isWrite && !isRefusal) return new UnknownOutcomeError(message, { code: '', status });
   return new UnavailableError(message, { code: '', status });
+}
+
+/**
+ * Returns whether a caller that is prepared to wait should try again.
+ * @param {unknown} error
+ */
+export function isTransient(error) {
+  if (error instanceof RejectedError) return error.code === 'level_not_reached';
+  if (error instanceof FingerprintMismatchError || error instanceof ResultNotStoredError)
+    return false;
+  return error instanceof KvorumError;
 }
 
 export function closedError() {

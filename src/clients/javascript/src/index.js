@@ -5,9 +5,12 @@ export { Kvorum } from './client.js';
 export { Entry } from './entry.js';
 export {
   ConditionFailedError,
+  FingerprintMismatchError,
+  InProgressError,
   KvorumError,
   LockHeldError,
   RejectedError,
+  ResultNotStoredError,
   SiblingsError,
   UnavailableError,
   UnknownOutcomeError,
@@ -26,6 +29,7 @@ export { Watch } from './watch.js';
 /** @typedef {import('./operations.js').AddOptions} AddOptions */
 /** @typedef {import('./client.js').ListOptions} ListOptions */
 /** @typedef {import('./locks.js').LockOptions} LockOptions */
+/** @typedef {import('./once.js').OnceOptions} OnceOptions */
 /** @typedef {import('./watch.js').WatchOptions} WatchOptions */
 /** @typedef {import('./mirror.js').MirrorStatus} MirrorStatus */
 /**

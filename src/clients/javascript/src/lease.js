@@ -1,40 +1,59 @@
-// A lock's key, in the format of the Java client and the command line.
+// The key of a lock or of a running once(), in the format that all clients share.
 //
 // Every value that a contender writes has its random id, so a read tells whether a write of unknown
 // outcome was applied. A lease counts from when its write was sent, because no node can have begun
 // to count earlier. The key outlives the lease by a margin.
 
-import { checkDuration, checkType } from './arguments.js';
+import { checkDuration } from './arguments.js';
 import { randomHex } from './bytes.js';
 import {
   ConditionFailedError,
-  LockHeldError,
   UnavailableError,
   UnknownOutcomeError,
   wasApplied,
 } from './errors.js';
 import { Operation } from './operations.js';
-import { LeapDetector, now } from './time.js';
+import { LeapDetector, now, sleep } from './time.js';
 import { packed } from './writes.js';
 
 /** @import { Dispatcher, DispatchOptions } from './dispatcher.js' */
+/** @import { Entry } from './entry.js' */
 
+/**
+ * What a lease is taken on.
+ * @typedef {object} Subject
+ * @property {string} key
+ * @property {string} label names it in messages, such as 'lock "report"'
+ * @property {Record<string, string | undefined>} [fields] further members of each written value
+ * @property {boolean} [mayLapse] whether renewals go on after the lease has run out
+ */
+
+/** Timers stand still while the machine sleeps, so the clocks are read at least this often. */
+export const CHECK_INTERVAL = 500;
+const MAX_RETRY_DELAY = 500;
 const MIN_LEASE = 1000;
 const MAX_RENEWAL_TIMEOUT = 2000;
 const MAX_RELEASE_ATTEMPTS = 3;
 
-/** One contender's requests to acquire, renew and release a lock. */
+/** One contender's requests to acquire, renew and release a lease. */
 export class Lease {
   fencingToken = 0n;
   /** Until when the key stays, even after a release. */
   keptUntil = 0;
+  id = randomHex() + randomHex();
+  /**
+   * That of the last value which is known to be this contender's.
+   * @type {string | undefined}
+   */
+  etag;
+  /**
+   * Why the last renewal failed, if it did.
+   * @type {Error | undefined}
+   */
+  renewalError;
   #dispatcher;
-  #key;
-  #id = randomHex() + randomHex();
+  #subject;
   #holder;
-  #ttl;
-  /** @type {string | undefined} */
-  #etag;
   #mayBeWritten = false;
   #expiry = 0;
   #leaps = new LeapDetector();
@@ -43,18 +62,16 @@ export class Lease {
 
   /**
    * @param {Dispatcher} dispatcher
-   * @param {string} name
+   * @param {Subject} subject
    * @param {import('./locks.js').LockOptions} options
    */
-  constructor(dispatcher, name, options) {
+  constructor(dispatcher, subject, options) {
     const { lease = 20_000, margin = 10_000, atLeast = 0, holder = describeProcess() } = options;
-    checkType("A lock's name", name, 'string');
-    this.name = name;
     this.duration = checkDuration('lease', lease, { min: MIN_LEASE });
     this.atLeast = checkDuration('atLeast', atLeast, { min: 0 });
-    this.#ttl = lease + checkDuration('margin', margin, { min: 0 });
+    this.ttl = lease + checkDuration('margin', margin, { min: 0 });
     this.#dispatcher = dispatcher;
-    this.#key = `lock:${name}`;
+    this.#subject = subject;
     this.#holder = String(holder);
   }
 
@@ -62,23 +79,30 @@ export class Lease {
     return this.#expiry - now();
   }
 
-  timeToRenewal() {
+  #timeToRenewal() {
     if (this.#leaps.poll()) this.#mayHaveSlept = true;
     return this.#mayHaveSlept ? 0 : this.remaining() - (this.duration * 2) / 3;
   }
 
   /**
-   * Makes one attempt. The signal does not abort the write, because a release needs its result.
-   * @param {AbortSignal} signal
+   * The fields tell a pending entry from the result that replaces it, which has the same id.
+   * @param {Entry} entry
    */
-  async acquire(signal) {
-    const found = await this.#read({ signal });
-    if (found && found.value?.id !== this.#id) throw this.#heldError(found.value);
-    signal.throwIfAborted();
+  owns({ value }) {
+    const fields = Object.entries({ ...this.#subject.fields, id: this.id });
+    return fields.every(([name, expected]) => value?.[name] === expected);
+  }
+
+  /**
+   * Makes one attempt, and returns false if another contender was faster. It takes no signal,
+   * because a release needs the write's result.
+   * @param {Entry | undefined} found the key's entry, which must be this contender's own
+   */
+  async acquire(found) {
     // A write of unknown outcome that turns out to stand is made again, because a lease begins only
     // with an acknowledged write.
     const condition = found ? { ifMatch: found.etag } : { ifAbsent: true };
-    const ttl = Math.max(this.#ttl, this.atLeast);
+    const ttl = Math.max(this.ttl, this.atLeast);
     this.#expiry = now() + this.duration;
     let written;
     try {
@@ -86,48 +110,74 @@ export class Lease {
     } catch (error) {
       if (error instanceof UnknownOutcomeError) this.#mayBeWritten = true;
       if (!(error instanceof ConditionFailedError)) throw error;
-      throw new LockHeldError(`The lock "${this.name}" was just acquired by another client`);
+      return false;
     }
     this.#mayBeWritten = true;
-    this.#etag = written?.etag;
+    this.etag = written?.etag;
     if (!written?.etag || !written.timestamp || this.remaining() <= 0) {
       throw new UnavailableError(
-        `Acquiring the lock "${this.name}" took longer than its lease. Increase the lease`,
+        `Acquiring the ${this.#subject.label} took longer than its lease. Increase the lease`,
       );
     }
     this.fencingToken = packed(written.timestamp);
+    return true;
+  }
+
+  /**
+   * Renews the lease until the signal aborts, the lease runs out, or the key is lost.
+   * @param {AbortSignal} signal
+   * @returns {Promise<string | undefined>} why the key is lost, if it is
+   */
+  async keepRenewing(signal) {
+    while (!signal.aborted && this.#isRenewable()) {
+      const dueIn = this.#timeToRenewal();
+      const retryDelay = this.renewalError ? Math.min(this.duration / 10, MAX_RETRY_DELAY) : 0;
+      try {
+        await sleep(Math.max(Math.min(dueIn, CHECK_INTERVAL), retryDelay), { signal, ref: false });
+        if (dueIn > CHECK_INTERVAL || !this.#isRenewable()) continue;
+        const lossReason = await this.#renew(signal);
+        this.renewalError = undefined;
+        if (lossReason) return lossReason;
+      } catch (/** @type {any} */ error) {
+        this.renewalError = error;
+      }
+    }
+    return undefined;
+  }
+
+  #isRenewable() {
+    return this.#subject.mayLapse || this.remaining() > 0;
   }
 
   /**
    * Makes one attempt.
    * @param {AbortSignal} signal
-   * @returns {Promise<string | undefined>} why the lock is lost, if it is
+   * @returns {Promise<string | undefined>} why the key is lost, if it is
    */
-  async renew(signal) {
+  async #renew(signal) {
     const expiry = now() + this.duration;
     // Every write covers atLeast, because the holder may die before its release.
-    const ttl = Math.max(this.#ttl, this.keptUntil - now());
+    const ttl = Math.max(this.ttl, this.keptUntil - now());
     // A node that hangs must leave time to ask another one.
     const timeout = Math.min(this.duration / 4, MAX_RENEWAL_TIMEOUT);
     const options = { timeout, signal, urgent: true };
     try {
-      const renewal = this.#put({ renewed: true }, { ifMatch: this.#etag, ttl });
+      const renewal = this.#put({ renewed: true }, { ifMatch: this.etag, ttl });
       const written = await this.#execute(renewal, options);
       if (!written?.etag) return 'The lease expired before the node responded';
-      this.#etag = written.etag;
-      if (this.remaining() > 0) this.#expiry = expiry;
+      this.etag = written.etag;
+      if (this.#isRenewable()) this.#expiry = expiry;
       this.#mayHaveSlept = false;
       return undefined;
     } catch (error) {
       if (!(error instanceof ConditionFailedError)) throw error;
     }
-    const found = await this.#read(options);
+    const found = await this.read(options);
     if (!found) return "The lock's key no longer exists";
     // Only a renewal proves that the lock was held without a break. A late attempt to acquire it
     // may follow somebody else's turn.
-    if (found.value?.id !== this.#id || !found.value.renewed)
-      return 'The lock is now held by another owner';
-    this.#etag = found.etag;
+    if (!this.owns(found) || !found.value.renewed) return 'The lock is now held by another owner';
+    this.etag = found.etag;
     return undefined;
   }
 
@@ -137,15 +187,15 @@ export class Lease {
     try {
       // A renewal that was under way may have changed the ETag.
       for (let attempt = 0; attempt < MAX_RELEASE_ATTEMPTS; attempt++) {
-        if (this.#etag && (await this.#releaseIfMatch(this.#etag))) return;
-        const found = await this.#read({ urgent: true });
-        if (found?.value?.id !== this.#id) return;
-        this.#etag = found.etag;
+        if (this.etag && (await this.#releaseIfMatch(this.etag))) return;
+        const found = await this.read({ urgent: true });
+        if (!found || !this.owns(found)) return;
+        this.etag = found.etag;
       }
     } catch (/** @type {any} */ error) {
       if (error.code === 'closed') return;
       console.warn(
-        `kvorum: the lock ${JSON.stringify(this.name)} could not be released, and will expire. ` +
+        `kvorum: the ${this.#subject.label} could not be released, and will expire. ` +
           error.message,
       );
     }
@@ -157,7 +207,7 @@ export class Lease {
     const release =
       ttl >= 1
         ? this.#put({ renewed: true, released: true }, { ifMatch, ttl })
-        : Operation.delete(this.#key, { ifMatch });
+        : Operation.delete(this.#subject.key, { ifMatch });
     return wasApplied(this.#execute(release, { urgent: true }));
   }
 
@@ -166,12 +216,13 @@ export class Lease {
    * @param {import('./operations.js').WriteOptions} options
    */
   #put(state, options) {
-    return Operation.put(this.#key, { holder: this.#holder, id: this.#id, ...state }, options);
+    const { key, fields } = this.#subject;
+    return Operation.put(key, { ...fields, holder: this.#holder, id: this.id, ...state }, options);
   }
 
   /** @param {DispatchOptions} options */
-  #read(options) {
-    return this.#execute(Operation.get(this.#key, { linearizable: true }), options);
+  read(options) {
+    return this.#execute(Operation.get(this.#subject.key, { linearizable: true }), options);
   }
 
   /**
@@ -181,15 +232,6 @@ export class Lease {
   async #execute(operation, options) {
     const { entry } = await this.#dispatcher.execute(operation, options);
     return entry;
-  }
-
-  /** @param {any} value */
-  #heldError(value) {
-    const state = value?.holder
-      ? `is held by ${value.holder}`
-      : `is blocked by another kind of value in "${this.#key}"`;
-    const suffix = value?.released ? ', for its minimum hold time' : '';
-    return new LockHeldError(`The lock "${this.name}" ${state}${suffix}`);
   }
 }
 

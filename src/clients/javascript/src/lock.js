@@ -1,9 +1,6 @@
 import { KvorumError } from './errors.js';
-import { now, onAbort, sleep, startTimer } from './time.js';
-
-/** Timers stand still while the machine sleeps, so the clocks are read at least this often. */
-const CHECK_INTERVAL = 500;
-const MAX_RETRY_DELAY = 500;
+import { CHECK_INTERVAL } from './lease.js';
+import { now, onAbort, startTimer } from './time.js';
 
 /** An acquired lock, whose lease is renewed until it is closed or lost. */
 export class FencedLock {
@@ -15,18 +12,17 @@ export class FencedLock {
   #loss = new AbortController();
   /** @type {Promise<void> | undefined} */
   #release;
-  /** @type {Error | undefined} */
-  #renewalError;
   #cancelExpiryCheck = () => {};
   #removeCloseListener;
 
   /**
    * @param {import('./dispatcher.js').Dispatcher} dispatcher
+   * @param {string} name
    * @param {import('./lease.js').Lease} lease
    * @param {{ onReleased(): void, onLost(): void }} listener
    */
-  constructor(dispatcher, lease, listener) {
-    this.name = lease.name;
+  constructor(dispatcher, name, lease, listener) {
+    this.name = name;
     this.#dispatcher = dispatcher;
     this.#lease = lease;
     this.#listener = listener;
@@ -87,7 +83,8 @@ export class FencedLock {
 
   #checkExpiry() {
     if (this.#lease.remaining() > 0) return;
-    const detail = this.#renewalError ? `. Last error: ${this.#renewalError.message}` : '';
+    const { renewalError } = this.#lease;
+    const detail = renewalError ? `. Last error: ${renewalError.message}` : '';
     this.#lose(`The lease was not renewed in time${detail}`);
   }
 
@@ -98,21 +95,9 @@ export class FencedLock {
   }
 
   async #keepRenewing() {
-    const lease = this.#lease;
-    const { signal } = this.#holding;
-    while (this.isHeld()) {
-      const dueIn = lease.timeToRenewal();
-      const retryDelay = this.#renewalError ? Math.min(lease.duration / 10, MAX_RETRY_DELAY) : 0;
-      try {
-        await sleep(Math.max(Math.min(dueIn, CHECK_INTERVAL), retryDelay), { signal, ref: false });
-        if (dueIn > CHECK_INTERVAL || !this.isHeld()) continue;
-        const lossReason = await lease.renew(signal);
-        if (lossReason) this.#lose(lossReason);
-        this.#renewalError = undefined;
-      } catch (/** @type {any} */ error) {
-        this.#renewalError = error;
-      }
-    }
+    const lossReason = await this.#lease.keepRenewing(this.#holding.signal);
+    if (lossReason) this.#lose(lossReason);
+    else this.#checkExpiry();
   }
 
   #stopHolding() {

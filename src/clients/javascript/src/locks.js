@@ -1,5 +1,5 @@
-import { checkDuration } from './arguments.js';
-import { KvorumError, RejectedError } from './errors.js';
+import { checkDuration, checkType } from './arguments.js';
+import { isTransient, LockHeldError } from './errors.js';
 import { Lease } from './lease.js';
 import { FencedLock } from './lock.js';
 import { KeyedMutex } from './mutex.js';
@@ -18,7 +18,7 @@ import { backoff, now, sleep, wait, withAnySignal } from './time.js';
 export const LOCK_OPTIONS = ['maxWait', 'lease', 'margin', 'atLeast', 'holder', 'signal'];
 
 const DEFAULT_MAX_WAIT = 10_000;
-const POLL_BACKOFF = { initial: 10, max: 250 };
+export const POLL_BACKOFF = { initial: 10, max: 250 };
 const MAX_BUSY_TIME = 3000;
 /** Longer than a waiter of any client takes to poll. */
 const FAIRNESS_PAUSE = 600;
@@ -48,28 +48,31 @@ export class Locks {
     // With atLeast, a caller that waited would run the job a second time.
     const maxWait = options.maxWait ?? (options.atLeast ? 0 : DEFAULT_MAX_WAIT);
     const deadline = now() + checkDuration('maxWait', maxWait, { min: 0 });
-    const lease = new Lease(dispatcher, name, options);
+    checkType("A lock's name", name, 'string');
+    const subject = { key: keyOf(name), label: `lock ${JSON.stringify(name)}` };
+    const lease = new Lease(dispatcher, subject, options);
     return withAnySignal([options.signal, dispatcher.closing], (signal) =>
-      dispatcher.track(() => this.#poll(lease, { deadline, signal })),
+      dispatcher.track(() => this.#poll(name, lease, { deadline, signal })),
     );
   }
 
   /**
+   * @param {string} name
    * @param {Lease} lease
    * @param {{ deadline: number, signal: AbortSignal }} limits
    */
-  async #poll(lease, { deadline, signal }) {
-    const turn = this.#waiters.join(lease.name);
+  async #poll(name, lease, { deadline, signal }) {
+    const turn = this.#waiters.join(name);
     let attempt = Promise.resolve();
     try {
       await wait(turn.ready, deadline - now(), { signal });
-      let busySince = this.#justReleased.get(lease.name)?.busySince;
+      let busySince = this.#justReleased.get(name)?.busySince;
       for (let polls = 0; ; polls++) {
-        attempt = this.#dispatcher.admit(() => lease.acquire(signal));
+        attempt = this.#dispatcher.admit(() => tryAcquire(name, lease, signal));
         await wait(attempt, Infinity, { signal });
         try {
           await attempt;
-          return this.#hold(lease, turn, busySince ?? now());
+          return this.#hold(name, lease, turn, busySince ?? now());
         } catch (error) {
           if (!isTransient(error) || now() >= deadline) throw error;
         }
@@ -88,14 +91,15 @@ export class Locks {
   }
 
   /**
+   * @param {string} name
    * @param {Lease} lease
    * @param {import('./mutex.js').Turn} turn
    * @param {number} busySince
    */
-  #hold(lease, turn, busySince) {
-    return new FencedLock(this.#dispatcher, lease, {
+  #hold(name, lease, turn, busySince) {
+    return new FencedLock(this.#dispatcher, name, lease, {
       onLost: turn.leave,
-      onReleased: () => this.#handOver(lease.name, turn, busySince),
+      onReleased: () => this.#handOver(name, turn, busySince),
     });
   }
 
@@ -121,8 +125,31 @@ export class Locks {
   }
 }
 
-/** @param {unknown} error */
-function isTransient(error) {
-  if (error instanceof RejectedError) return error.code === 'level_not_reached';
-  return error instanceof KvorumError;
+/** @param {string} name */
+const keyOf = (name) => `lock:${name}`;
+
+/**
+ * Makes one attempt, and throws LockHeldError if the lock is not free.
+ * @param {string} name
+ * @param {Lease} lease
+ * @param {AbortSignal} signal
+ */
+async function tryAcquire(name, lease, signal) {
+  const found = await lease.read({ signal });
+  if (found && !lease.owns(found)) throw heldError(name, found.value);
+  signal.throwIfAborted();
+  if (!(await lease.acquire(found)))
+    throw new LockHeldError(`The lock "${name}" was just acquired by another client`);
+}
+
+/**
+ * @param {string} name
+ * @param {any} value
+ */
+function heldError(name, value) {
+  const state = value?.holder
+    ? `is held by ${value.holder}`
+    : `is blocked by another kind of value in "${keyOf(name)}"`;
+  const suffix = value?.released ? ', for its minimum hold time' : '';
+  return new LockHeldError(`The lock "${name}" ${state}${suffix}`);
 }

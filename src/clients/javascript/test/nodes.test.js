@@ -9,16 +9,7 @@ import { tmpdir } from 'node:os';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { ConditionFailedError, DELETE, Kvorum, Operation, RejectedError, SiblingsError } from 'kvorum';
-import { all, connect, LONG, newKey, setting, until } from './support.js';
-
-/** @param {string} code @param {string} key */
-const program = (code, key) => spawn(process.execPath, ['--input-type=module', '--eval', `
-  import { Kvorum } from '${new URL('../src/node.js', import.meta.url)}';
-  const [kv, key] = [new Kvorum(process.env.TEST_NODES, { timeout: ${LONG} }), '${key}'];
-  ${code}`], { stdio: ['pipe', 'pipe', 'inherit'], timeout: LONG });
-
-/** @param {Kvorum} kv */
-const fillQuota = (kv) => until(async () => !(await kv.batch([Operation.put(`full:${newKey()}`, 'x', { w: 'all' })]))[0].succeeded);
+import { all, connect, fillQuota, LONG, newKey, program, setting, until } from './support.js';
 
 test('a value comes back with its type', async (t) => {
   const [kv, key] = [connect(t), newKey()];

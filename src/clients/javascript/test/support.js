@@ -1,12 +1,13 @@
 // Mock nodes that answer as a script says, and the real nodes that .ci/languages starts.
 
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
-import { Kvorum } from 'kvorum';
+import { Kvorum, Operation } from 'kvorum';
 
 /** @import { TestContext } from 'node:test' */
 /** @typedef {Record<string, any>} Json */
@@ -52,6 +53,16 @@ export function connect(t, nodes = setting('TEST_NODES'), settings = {}) {
   t.after(() => kv.close());
   return kv;
 }
+
+/** @param {string} code @param {string} key */
+export const program = (code, key) => spawn(process.execPath, ['--input-type=module', '--eval', `
+  import { Kvorum } from '${new URL('../src/node.js', import.meta.url)}';
+  const [kv, key] = [new Kvorum(process.env.TEST_NODES, { timeout: ${LONG} }), '${key}'];
+  ${code}`], { stdio: ['pipe', 'pipe', 'inherit'], timeout: LONG });
+
+/** @param {Kvorum} kv */
+export const fillQuota = (kv) =>
+  until(async () => !(await kv.batch([Operation.put(`full:${newKey()}`, 'x', { w: 'all' })]))[0].succeeded);
 
 /**
  * Stops the monotonic clock. The result moves it on.

@@ -19,5 +19,7 @@ export function toUtf8(text: string): Uint8Array;
 export function utf8Length(text: string): number;
 /** Returns 64 random bits. */
 export function randomHex(): string;
+/** @param {Uint8Array} bytes */
+export function toHex(bytes: Uint8Array): string;
 /** @param {string} text */
 export function crc32Hex(text: string): string;

@@ -157,8 +157,19 @@ export class Kvorum {
      */
     withLock<T>(name: string, work: (lock: FencedLock) => T | Promise<T>, options?: LockOptions): Promise<T>;
     /**
+     * Runs the work once per key, and gives every caller its result as get() would return it, with
+     * null for undefined. If the work throws or its process dies, the next caller runs its own.
+     * @template T
+     * @param {string} key
+     * @param {() => T | PromiseLike<T>} work
+     * @param {OnceOptions} [options]
+     * @returns {Promise<T>}
+     */
+    once<T>(key: string, work: () => T | PromiseLike<T>, options?: OnceOptions): Promise<T>;
+    /**
      * Waits up to the timeout for running calls, ends all watches and mirrors, and closes the
-     * connections. Open locks are left to expire, because their work may still be running.
+     * connections. Open locks are left to expire, because their work may still be running. A
+     * running once() gets its lease and margin on top of the timeout.
      */
     close(): Promise<void>;
     [Symbol.asyncDispose](): Promise<void>;
@@ -186,3 +197,4 @@ import type { MirrorOptions } from './mirror.js';
 import { Mirror } from './mirror.js';
 import type { LockOptions } from './locks.js';
 import type { FencedLock } from './lock.js';
+import type { OnceOptions } from './once.js';

@@ -32,6 +32,13 @@ export class Dispatcher {
      */
     track<T>(work: () => Promise<T>): Promise<T>;
     /**
+     * Has close() wait longer for work that would be costly to cut off.
+     * @template T
+     * @param {Promise<T>} work
+     * @param {number} gracePeriod
+     */
+    withGracePeriod<T>(work: Promise<T>, gracePeriod: number): Promise<T>;
+    /**
      * @param {Operation} operation
      * @param {DispatchOptions} options
      */

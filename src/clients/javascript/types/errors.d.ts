@@ -18,6 +18,11 @@ export function nodeError(problem: Json, { isWrite }?: {
 export function proxyError(status: number, { isWrite }?: {
     isWrite?: boolean | undefined;
 }): KvorumError;
+/**
+ * Returns whether a caller that is prepared to wait should try again.
+ * @param {unknown} error
+ */
+export function isTransient(error: unknown): boolean;
 export function closedError(): RejectedError;
 /**
  * @param {string} subject
@@ -63,6 +68,20 @@ export class ConditionFailedError extends KvorumError {
 }
 /** Somebody else held the lock until the wait ended. */
 export class LockHeldError extends KvorumError {
+}
+/** Another caller of once() was still running its function when the wait ended. */
+export class InProgressError extends KvorumError {
+}
+/** The key of once() was used for a request with another fingerprint. Nothing was run. */
+export class FingerprintMismatchError extends KvorumError {
+}
+/** The function of once() has run, but its result is not known to be stored. */
+export class ResultNotStoredError extends KvorumError {
+    /**
+     * What the function returned. Only the caller that ran it has this.
+     * @type {any}
+     */
+    result: any;
 }
 /** The key has several values, so the application has to merge them. */
 export class SiblingsError extends KvorumError {

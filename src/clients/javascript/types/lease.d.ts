@@ -1,32 +1,82 @@
-/** One contender's requests to acquire, renew and release a lock. */
+/** @import { Dispatcher, DispatchOptions } from './dispatcher.js' */
+/** @import { Entry } from './entry.js' */
+/**
+ * What a lease is taken on.
+ * @typedef {object} Subject
+ * @property {string} key
+ * @property {string} label names it in messages, such as 'lock "report"'
+ * @property {Record<string, string | undefined>} [fields] further members of each written value
+ * @property {boolean} [mayLapse] whether renewals go on after the lease has run out
+ */
+/** Timers stand still while the machine sleeps, so the clocks are read at least this often. */
+export const CHECK_INTERVAL: 500;
+/** One contender's requests to acquire, renew and release a lease. */
 export class Lease {
     /**
      * @param {Dispatcher} dispatcher
-     * @param {string} name
+     * @param {Subject} subject
      * @param {import('./locks.js').LockOptions} options
      */
-    constructor(dispatcher: Dispatcher, name: string, options: import("./locks.js").LockOptions);
+    constructor(dispatcher: Dispatcher, subject: Subject, options: import("./locks.js").LockOptions);
     fencingToken: bigint;
     /** Until when the key stays, even after a release. */
     keptUntil: number;
-    name: string;
+    id: string;
+    /**
+     * That of the last value which is known to be this contender's.
+     * @type {string | undefined}
+     */
+    etag: string | undefined;
+    /**
+     * Why the last renewal failed, if it did.
+     * @type {Error | undefined}
+     */
+    renewalError: Error | undefined;
     duration: number;
     atLeast: number;
+    ttl: number;
     remaining(): number;
-    timeToRenewal(): number;
     /**
-     * Makes one attempt. The signal does not abort the write, because a release needs its result.
-     * @param {AbortSignal} signal
+     * The fields tell a pending entry from the result that replaces it, which has the same id.
+     * @param {Entry} entry
      */
-    acquire(signal: AbortSignal): Promise<void>;
+    owns({ value }: Entry): boolean;
     /**
-     * Makes one attempt.
-     * @param {AbortSignal} signal
-     * @returns {Promise<string | undefined>} why the lock is lost, if it is
+     * Makes one attempt, and returns false if another contender was faster. It takes no signal,
+     * because a release needs the write's result.
+     * @param {Entry | undefined} found the key's entry, which must be this contender's own
      */
-    renew(signal: AbortSignal): Promise<string | undefined>;
+    acquire(found: Entry | undefined): Promise<boolean>;
+    /**
+     * Renews the lease until the signal aborts, the lease runs out, or the key is lost.
+     * @param {AbortSignal} signal
+     * @returns {Promise<string | undefined>} why the key is lost, if it is
+     */
+    keepRenewing(signal: AbortSignal): Promise<string | undefined>;
     /** A failure is only logged, because the key then expires. */
     release(): Promise<void>;
+    /** @param {DispatchOptions} options */
+    read(options: DispatchOptions): Promise<Entry<any> | undefined>;
     #private;
 }
+/**
+ * What a lease is taken on.
+ */
+export type Subject = {
+    key: string;
+    /**
+     * names it in messages, such as 'lock "report"'
+     */
+    label: string;
+    /**
+     * further members of each written value
+     */
+    fields?: Record<string, string | undefined> | undefined;
+    /**
+     * whether renewals go on after the lease has run out
+     */
+    mayLapse?: boolean | undefined;
+};
+import type { Entry } from './entry.js';
+import type { DispatchOptions } from './dispatcher.js';
 import type { Dispatcher } from './dispatcher.js';

@@ -2,10 +2,11 @@
 export class FencedLock {
     /**
      * @param {import('./dispatcher.js').Dispatcher} dispatcher
+     * @param {string} name
      * @param {import('./lease.js').Lease} lease
      * @param {{ onReleased(): void, onLost(): void }} listener
      */
-    constructor(dispatcher: import("./dispatcher.js").Dispatcher, lease: import("./lease.js").Lease, listener: {
+    constructor(dispatcher: import("./dispatcher.js").Dispatcher, name: string, lease: import("./lease.js").Lease, listener: {
         onReleased(): void;
         onLost(): void;
     });

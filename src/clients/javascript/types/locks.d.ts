@@ -8,6 +8,10 @@
  * @property {AbortSignal} [signal] ends the wait
  */
 export const LOCK_OPTIONS: string[];
+export namespace POLL_BACKOFF {
+    let initial: number;
+    let max: number;
+}
 /** How one client's callers wait for locks. */
 export class Locks {
     /** @param {import('./dispatcher.js').Dispatcher} dispatcher */

@@ -34,3 +34,5 @@ for await (const event of kv.watch<User>('user:')) {
 await using mirror = await kv.mirror<User>('user:');
 [...mirror.keys()] satisfies string[];
 new Map(mirror) satisfies Map<string, User>;
+
+(await kv.once('k', async () => ({ name: 'Ada' }), { ttl: 1000 })) satisfies User;

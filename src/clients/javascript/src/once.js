@@ -1,0 +1,184 @@
+import { checkDuration } from './arguments.js';
+import { Entry } from './entry.js';
+import { decodeResult, hashFingerprint } from './envelope.js';
+import { InProgressError, isTransient } from './errors.js';
+import { parse } from './json.js';
+import { POLL_BACKOFF } from './locks.js';
+import { Operation } from './operations.js';
+import { Runner } from './runner.js';
+import { backoff, Deferred, now, wait, withAnySignal } from './time.js';
+
+/**
+ * @typedef {object} OnceOptions
+ * @property {number} [ttl] how long the result is kept; by default a day
+ * @property {number} [lease] how long a runner keeps the key without a renewal; by default 20,000
+ * @property {number} [margin] how much longer others must wait after that; by default 10,000
+ * @property {number} [maxWait] how long to wait for another runner or an outage; by default 10,000
+ *   more than lease and margin
+ * @property {string} [fingerprint] describes the request; another one is refused for this key
+ * @property {string} [holder] the name that others see
+ * @property {AbortSignal} [signal] ends the wait, but has no effect once the function runs
+ */
+
+export const ONCE_OPTIONS = [
+  'ttl',
+  'lease',
+  'margin',
+  'maxWait',
+  'fingerprint',
+  'holder',
+  'signal',
+];
+
+/** By default, a caller waits this much longer than the entry of a dead runner lives. */
+const TAKEOVER_TIME = 10_000;
+/** Keeps a client that waits for thousands of keys below a thousand polls a second. */
+const POLL_DELAY_PER_KEY = 2;
+
+/** How one client's callers of once() wait for a result, or for their turn to run. */
+export class Once {
+  #dispatcher;
+  /**
+   * Each key's next read, which its callers share. It leaves the map before it is sent, so that
+   * nobody gets a value from before their call.
+   * @type {Map<string, { due: Deferred, response: Promise<{ text?: string }> }>}
+   */
+  #polls = new Map();
+  /**
+   * Each key's one attempt to acquire its lease. Many conditional writes would defeat each other.
+   * @type {Map<string, Promise<boolean>>}
+   */
+  #acquisitions = new Map();
+
+  /** @param {import('./dispatcher.js').Dispatcher} dispatcher */
+  constructor(dispatcher) {
+    this.#dispatcher = dispatcher;
+  }
+
+  /**
+   * @param {string} key
+   * @param {() => unknown} work
+   * @param {OnceOptions} options
+   */
+  async call(key, work, options) {
+    const dispatcher = this.#dispatcher;
+    const fingerprint =
+      options.fingerprint == null ? undefined : await hashFingerprint(options.fingerprint);
+    const runner = new Runner(dispatcher, key, { ...options, fingerprint });
+    const maxWait = options.maxWait ?? runner.lease.ttl + TAKEOVER_TIME;
+    const deadline = now() + checkDuration('maxWait', maxWait, { min: 0 });
+    return dispatcher.track(async () => {
+      const stored = await withAnySignal([options.signal, dispatcher.closing], (signal) =>
+        this.#awaitResultOrLease(runner, { deadline, signal }),
+      );
+      if (stored !== undefined) return stored;
+      try {
+        return await dispatcher.withGracePeriod(runner.run(work), runner.lease.ttl);
+      } finally {
+        this.#polls.get(key)?.due.resolve();
+      }
+    });
+  }
+
+  /**
+   * Returns the stored result, or undefined once the runner has the lease.
+   * @param {Runner} runner
+   * @param {{ deadline: number, signal: AbortSignal }} limits
+   */
+  async #awaitResultOrLease(runner, { deadline, signal }) {
+    for (let polls = 0, delay = 0; ; polls++) {
+      try {
+        return await this.#attempt(runner, { delay, signal });
+      } catch (error) {
+        if (signal.aborted || !isTransient(error) || now() >= deadline) {
+          void this.#dispatcher.track(() => this.#withdraw(runner));
+          throw error;
+        }
+      }
+      const max = Math.max(POLL_BACKOFF.max, POLL_DELAY_PER_KEY * this.#polls.size);
+      delay = Math.min(backoff(polls, { ...POLL_BACKOFF, max }), deadline - now());
+    }
+  }
+
+  /**
+   * @param {Runner} runner
+   * @param {{ delay: number, signal: AbortSignal }} limits
+   */
+  async #attempt(runner, { delay, signal }) {
+    const { key, lease, fingerprint } = runner;
+    let found = await this.#read(key, { delay, signal });
+    if (!found || lease.owns(found)) {
+      if (await this.#acquire(runner, found, signal)) return undefined;
+      found = await this.#read(key, { delay: 0, signal });
+    }
+    const stored = decodeResult(found, fingerprint);
+    if (stored !== undefined) return stored;
+    throw new InProgressError(
+      `The function for ${JSON.stringify(key)} is being run by ` +
+        `${found?.value.holder ?? 'another caller'}. Try again later, or increase maxWait`,
+    );
+  }
+
+  /**
+   * Returns whether this runner got the lease.
+   * @param {Runner} runner
+   * @param {Entry | undefined} found
+   * @param {AbortSignal} signal
+   */
+  async #acquire({ key, lease }, found, signal) {
+    const rival = this.#acquisitions.get(key);
+    const acquisition =
+      rival ??
+      this.#dispatcher
+        .admit(() => lease.acquire(found))
+        .finally(() => this.#acquisitions.delete(key));
+    this.#acquisitions.set(key, acquisition);
+    await wait(acquisition, Infinity, { signal });
+    return (await acquisition) && !rival;
+  }
+
+  /**
+   * The last attempt may still succeed, and everybody would wait for a function that nobody runs.
+   * @param {Runner} runner
+   */
+  async #withdraw({ key, lease }) {
+    await Promise.allSettled([this.#acquisitions.get(key)]);
+    await lease.release();
+  }
+
+  /**
+   * Reads the key after the delay, or sooner if another caller does.
+   * @param {string} key
+   * @param {{ delay: number, signal: AbortSignal }} limits
+   */
+  async #read(key, { delay, signal }) {
+    signal.throwIfAborted();
+    const { due, response } = this.#polls.get(key) ?? this.#planPoll(key);
+    try {
+      if (delay > 0) await wait(due.promise, delay, { signal });
+    } finally {
+      due.resolve();
+    }
+    await wait(response, Infinity, { signal });
+    const { text } = await response;
+    // Callers must not share a mutable result.
+    return text ? new Entry(parse(text)) : undefined;
+  }
+
+  /** @param {string} key */
+  #planPoll(key) {
+    const dispatcher = this.#dispatcher;
+    const due = new Deferred();
+    const response = due.promise.then(() => {
+      this.#polls.delete(key);
+      return dispatcher.admit(() =>
+        dispatcher.execute(Operation.get(key, { linearizable: true }), {}),
+      );
+    });
+    // All its callers may have been aborted.
+    response.catch(() => {});
+    const poll = { due, response };
+    this.#polls.set(key, poll);
+    return poll;
+  }
+}

@@ -1,0 +1,217 @@
+// once(), against the real nodes that .ci/languages starts, and against mock nodes for outages.
+
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { text } from 'node:stream/consumers';
+import { describe, test } from 'node:test';
+import { Deferred } from '../src/time.js';
+import { connect, fillQuota, LONG, mock, newKey, problem, program, setting, stopClock, until } from './support.js';
+
+const [MISSING, FAILED, FULL] = [problem(404, 'not_found'), problem(412, 'precondition_failed'), problem(507, 'disk_full')];
+const WRITTEN = { etag: 'e', timestamp: '1.0' };
+const SHA256_OF_ABC = 'ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad';
+const never = () => assert.fail('the function must not run');
+
+/**
+ * Resolves once a function runs that the test finishes by hand.
+ * @param {import('kvorum').Kvorum} kv @param {string} key @param {import('kvorum').OnceOptions} [options]
+ */
+async function begin(kv, key, options) {
+  const started = new Deferred();
+  /** @type {Deferred<unknown>} */
+  const finished = new Deferred();
+  const result = kv.once(key, () => {
+    started.resolve();
+    return finished.promise;
+  }, options);
+  await Promise.race([started.promise, result]);
+  return { result, finish: finished.resolve };
+}
+
+/**
+ * Resolves once another process runs a function, which returns 'late' at the end of its input.
+ * @param {import('node:test').TestContext} t @param {string} key
+ */
+async function beginElsewhere(t, key) {
+  const runner = program(`console.log(await kv.once(key, () => new Promise((resolve) => {
+    console.log();
+    process.stdin.resume().once('end', () => resolve('late'));
+  }), { lease: 1000, margin: 100 }));`, key);
+  t.after(() => runner.kill('SIGKILL'));
+  await once(runner.stdout, 'readable');
+  return runner;
+}
+
+test('the first and later callers get the same result', async (t) => {
+  const kv = connect(t);
+  const unchanged = ['', 0, false, null, { sum: 2n ** 63n }, new Uint8Array(), Uint8Array.of(255)].map((value) => [value, value]);
+  for (const [returned, expected] of [...unchanged, [undefined, null], [new Date(0), '1970-01-01T00:00:00.000Z']]) {
+    const key = newKey();
+    assert.deepEqual([await kv.once(key, () => returned), await kv.once(key, never)], [expected, expected]);
+  }
+});
+
+test('entries have the form that all clients share', async (t) => {
+  stopClock(t);
+  const node = await mock(t, MISSING, WRITTEN);
+  await connect(t, [node]).once('k', () => Buffer.of(1), { fingerprint: 'abc', holder: 'me' });
+  const [read, pending, done] = node.items;
+  const shared = { id: pending.value.id, fingerprint: SHA256_OF_ABC };
+  assert.deepEqual(pending.value, { once: 'pending', holder: 'me', renewed: false, ...shared });
+  assert.deepEqual(done.value, { once: 'done', resultBase64: 'AQ==', ...shared });
+  assert.deepEqual([read.r, pending.ifNoneMatch, pending.ttl, done.ifMatch, done.ttl], ['linearizable', '*', '30000ms', 'e', '86400000ms']);
+});
+
+test('concurrent callers run one function per key, and each gets its own copy', async (t) => {
+  const [clients, prefix] = [[connect(t), connect(t)], newKey()];
+  let runs = 0;
+  const results = await Promise.all(Array.from({ length: 500 }, (_, at) => clients[at % 2].once(prefix + (at % 5), () => [++runs])));
+  results.forEach((result, at) => assert.deepEqual(result, results[at % 5]));
+  assert.deepEqual([runs, new Set(results).size], [5, 500]);
+});
+
+test('a caller waits for a running function, up to maxWait or an abort', async (t) => {
+  const [kv, key] = [connect(t), newKey()];
+  const { finish } = await begin(connect(t), key, { holder: 'me' });
+  const patient = kv.once(key, never);
+  for (const maxWait of [0, 30]) {
+    await assert.rejects(kv.once(key, never, { maxWait }), { name: 'InProgressError', code: 'in_progress', message: /by me/ });
+  }
+  await assert.rejects(kv.once(key, never, { signal: AbortSignal.timeout(30) }), { name: 'TimeoutError' });
+  finish(7);
+  assert.equal(await patient, 7);
+});
+
+test('after a function has thrown, the next caller runs at once', async (t) => {
+  const [kv, key, declined] = [connect(t), newKey(), new Error('declined')];
+  await assert.rejects(kv.once(key, () => Promise.reject(declined)), (error) => error === declined);
+  assert.equal(await kv.once(key, () => 2, { maxWait: 0 }), 2);
+});
+
+test('another fingerprint is refused, during the run and after it', async (t) => {
+  const [kv, key] = [connect(t), newKey()];
+  const { result, finish } = await begin(kv, key, { fingerprint: '' });
+  await assert.rejects(kv.once(key, never, { fingerprint: 'b' }), { name: 'FingerprintMismatchError' });
+  finish(7);
+  assert.deepEqual([await result, await kv.once(key, never), await kv.once(key, never, { fingerprint: '' })], [7, 7, 7]);
+  await assert.rejects(kv.once(key, never, { fingerprint: 'b' }), { code: 'fingerprint_mismatch' });
+});
+
+test('bad options, a foreign value and a full quota are refused before the run', async (t) => {
+  const [kv, key] = [connect(t), newKey()];
+  /** @type {any[]} */
+  const bad = [{ ttl: 0 }, { ttl: Infinity }, { lease: 1 }, { maxWait: -1 }, { fingerprint: {} }, { atLeast: 1 }];
+  for (const options of bad) await assert.rejects(kv.once(key, never, options), /TypeError|RangeError/);
+  for (const value of [null, 'text', { once: 'upon a time' }]) {
+    await kv.put(key, value);
+    await assert.rejects(kv.once(key, never), { name: 'RejectedError', code: 'not_an_idempotency_key' });
+    assert.deepEqual(await kv.get(key), value);
+  }
+  await fillQuota(kv);
+  await assert.rejects(kv.once(`full:${key}`, never), { code: 'quota_exceeded' });
+});
+
+test('an account needs no permission beyond the key', async (t) => {
+  const files = setting('TEST_FILES');
+  const app = connect(t, setting('TEST_SECURED'), { authorities: `${files}/ca.pem`, tokenFile: `${files}/token` });
+  assert.equal(await app.once(`app/${newKey()}`, () => 1), 1);
+});
+
+test('a result that cannot be stored comes with the error, and is not computed again', async (t) => {
+  const kv = connect(t);
+  for (const result of [new Map(), 'x'.repeat(1_100_000)]) {
+    const key = newKey();
+    const error = Object(await kv.once(key, () => result).catch((thrown) => thrown));
+    assert(error.name === 'ResultNotStoredError' && error.result === result && error.cause);
+    await assert.rejects(kv.once(key, never), { code: 'result_not_stored', result: undefined, message: /has run.*Delete the key/ });
+  }
+});
+
+test('a runner whose entry is gone stores its result, but replaces no foreign value', async (t) => {
+  const [kv, gone, taken] = [connect(t), newKey(), newKey()];
+  const runs = [await begin(kv, gone), await begin(kv, taken)];
+  await Promise.all([kv.delete(gone), kv.put(taken, 'other')]);
+  for (const { finish } of runs) finish(7);
+  await assert.rejects(runs[1].result, { code: 'result_not_stored', result: 7 });
+  assert.deepEqual([await runs[0].result, await kv.once(gone, never), await kv.get(taken)], [7, 7, 'other']);
+});
+
+describe('after the lease', { concurrency: true }, () => {
+  test('the next caller takes over from a killed runner', async (t) => {
+    const key = newKey();
+    (await beginElsewhere(t, key)).kill('SIGKILL');
+    assert.equal(await connect(t).once(key, () => 'next'), 'next');
+  });
+
+  for (const winner of ['next', 'late']) {
+    test(`a paused runner and its successor agree if the ${winner} one finishes first`, async (t) => {
+      const [kv, key] = [connect(t), newKey()];
+      const paused = await beginElsewhere(t, key);
+      paused.kill('SIGSTOP');
+      const { result, finish } = await begin(kv, key);
+      if (winner === 'next') await Promise.all([finish('next'), result]);
+      paused.kill('SIGCONT');
+      paused.stdin.end();
+      const printed = await text(paused.stdout);
+      finish('next');
+      assert.deepEqual([printed.trim(), await result, await kv.once(key, never)], Array(3).fill(winner));
+    });
+  }
+});
+
+test('a running function keeps its key through an abort, a lapse of its lease and close()', async (t) => {
+  const [advance, abort] = [stopClock(t), new AbortController()];
+  const node = await mock(t, MISSING, WRITTEN);
+  const kv = connect(t, [node]);
+  const { result, finish } = await begin(kv, 'k', { lease: 1000, margin: LONG, signal: abort.signal });
+  abort.abort();
+  advance(2000);
+  const timers = t.mock.method(globalThis, 'setTimeout');
+  const closed = kv.close();
+  // The timeout of close() is run by hand.
+  timers.mock.calls[0].arguments[0]();
+  await until(() => node.items.some(({ value }) => value?.renewed));
+  finish(7);
+  assert.equal(await result, 7);
+  await closed;
+});
+
+test('an entry that is written after an abort is deleted', async (t) => {
+  stopClock(t);
+  const abort = new AbortController();
+  const node = await mock(t, MISSING, () => abort.abort(), 'ok');
+  const kv = connect(t, [node]);
+  await assert.rejects(kv.once('k', never, { signal: abort.signal }), { name: 'AbortError' });
+  await kv.close();
+  assert.equal(node.items.map(({ op }) => op).join(), 'get,put,delete');
+});
+
+test('writes of unknown outcome are recognized by a read', async (t) => {
+  stopClock(t);
+  const node = await mock(t);
+  const lastWrite = () => ({ value: node.items.at(-2)?.value, etag: 'e' });
+  node.script = [MISSING, 'drop', lastWrite, 'ok', 'drop', lastWrite];
+  assert.equal(await connect(t, [node], { retryWrites: false }).once('k', () => 7), 7);
+  assert.equal(node.items.map(({ value }) => value?.once ?? 'read').join(), 'read,pending,read,pending,done,read');
+});
+
+test("a renewal does not take the runner's own result for its lease", async (t) => {
+  stopClock(t);
+  const node = await mock(t);
+  const done = () => ({ value: { ...node.items[1].value, once: 'done', renewed: true, result: 7 }, etag: 'done' });
+  node.script = [MISSING, 'ok', ([{ op }]) => (op === 'get' ? done() : FAILED)];
+  const kv = connect(t, [node]);
+  const { result, finish } = await begin(kv, 'k', { lease: 1000 });
+  await until(() => node.items.length >= 4);
+  await kv.get('k');
+  finish(7);
+  assert.equal(await result, 7);
+  assert(node.items.every(({ ifMatch }) => ifMatch !== 'done'));
+});
+
+test('an outage beyond lease and margin leaves the result with the runner', async (t) => {
+  const advance = stopClock(t);
+  const node = await mock(t, MISSING, 'ok', () => advance(16_000) ?? FULL);
+  await assert.rejects(connect(t, [node]).once('k', () => 7), { code: 'result_not_stored', result: 7, message: /disk_full/ });
+  assert(node.items.length > 4 && node.items.every(({ op }) => op !== 'delete'));
+});
