@@ -10,23 +10,29 @@ import io.kvorum.bus.CoordinatorMessages.ListHeld;
 import io.kvorum.bus.StorageMessages.ScanBuckets;
 import io.kvorum.cluster.ClusterId;
 import io.kvorum.cluster.Topology;
+import io.kvorum.node.state.SecuredMark;
 import io.kvorum.node.state.StateFile;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.TransferCodec;
+import io.kvorum.storage.metadata.SyncMark;
+import io.kvorum.testing.FaultyDisk;
 import io.kvorum.version.MalformedRecordException;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The bytes that level 7 added, as 0.6.0 and 0.7.0 wrote them. Each is read, and written again the same. */
+/** The bytes that level 7 added, as 0.6.0 to 0.8.0 wrote them. Each is read, and written again the same. */
 class Level7FormsTest {
     private static final Release RELEASE = Release.VERSION_0_6;
     private static final StoredNodes MOVED = new StoredNodes(RELEASE, 3, true);
@@ -91,7 +97,7 @@ class Level7FormsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"VERSION_0_6", "VERSION_0_7"})
+    @EnumSource(names = {"VERSION_0_6", "VERSION_0_7", "VERSION_0_8"})
     void the_files_of_members_voters_and_incarnations_are_those_of_the_release(Release release)
             throws IOException, MalformedRecordException {
         Map<String, byte[]> files = new StoredNodes(release, 3, true).filesOf("node1");
@@ -110,6 +116,31 @@ class Level7FormsTest {
         assertThat(ClusterId.of(Topology.fromJson(members))).contains("01a2d5aa6426a561bb4c1ad65702");
         assertThat(ClusterId.HEADER).isEqualTo("X-Kvorum-Cluster-Id");
         assertThat(InternalHeaders.CONFLICTS).isEqualTo("X-Kvorum-Conflicts");
+    }
+
+    /** A mark that became unreadable would only be rewritten, and a truncated log would then go unnoticed. */
+    @Test
+    void the_sync_mark_is_that_of_the_release() throws IOException {
+        Map<String, byte[]> files = new StoredNodes(Release.VERSION_0_8, 3, true).filesOf("node1");
+        FaultyDisk again = new FaultyDisk();
+
+        SyncMark.read(FaultyDisk.withFiles(files), Assertions::fail).write(again);
+
+        assertThat(text(again.files().get("synced.json"))).isEqualTo(text(files.get("synced.json")));
+    }
+
+    /** A node that overlooked these files would start without accounts. */
+    @ParameterizedTest
+    @ValueSource(strings = {"secured.json", "secured-copy.json"})
+    void each_mark_of_required_accounts_is_that_of_the_release(String name) throws IOException {
+        byte[] released = Files.readAllBytes(Release.VERSION_0_8.files().resolve(name));
+        FaultyDisk again = new FaultyDisk();
+
+        SecuredMark.write(again);
+
+        assertThat(again.files()).containsEntry(name, released);
+        assertThat(SecuredMark.exists(FaultyDisk.withFiles(Map.of(name, released))))
+                .isTrue();
     }
 
     /** So a cluster at level 7 can go back. */
