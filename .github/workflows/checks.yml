@@ -41,7 +41,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 17
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - name: Run the steps
@@ -54,7 +54,7 @@ jobs:
           read -ra arguments <<<"$ARGUMENTS"
           sudo --preserve-env=CI,CI_BASE,CI_KEEP_GOING,JAVA_HOME env PATH="$PATH" .ci/run "${arguments[@]}"
       - if: ${{ !cancelled() && matrix.steps != '' }}
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: logs-${{ matrix.name }}
           path: |
@@ -70,7 +70,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           pattern: logs-*
           merge-multiple: true
