@@ -142,15 +142,17 @@ public sealed interface StorageMessages {
      * @param record null if this node does not know the key, holds the same record as the requester, or omitted the record
      * @param same whether this node holds the same record as the requester
      * @param omitted whether the record was skipped because the size limit was reached
+     * @param unreadable whether a bad block keeps this node from telling what it holds
      */
-    public record Found(Record record, boolean same, boolean omitted) {
-        public static final Found NOTHING = new Found(null, false, false);
-        public static final Found SAME = new Found(null, true, false);
-        public static final Found OMITTED = new Found(null, false, true);
+    public record Found(Record record, boolean same, boolean omitted, boolean unreadable) {
+        public static final Found NOTHING = new Found(null, false, false, false);
+        public static final Found SAME = new Found(null, true, false, false);
+        public static final Found OMITTED = new Found(null, false, true, false);
+        public static final Found UNREADABLE = new Found(null, false, false, true);
 
         /** A result with a record to send. */
         public static Found of(Record record) {
-            return new Found(record, false, false);
+            return new Found(record, false, false, false);
         }
     }
 
@@ -216,7 +218,7 @@ public sealed interface StorageMessages {
     /**
      * The response to {@link OnlySlice}.
      *
-     * @param slice null if the store is too large
+     * @param slice null if the store is too large, or damaged
      * @param records the number of records in the store
      * @param inKeyOrder whether scans of the whole store go in key order
      */
@@ -237,8 +239,15 @@ public sealed interface StorageMessages {
      * @param digests one for each line; empty if none were requested
      * @param cursor the cursor that requests the next slice; null if this is the last
      * @param total the number of records in all slices so far
+     * @param unreadable in the last slice of a scan without digests, the keys that it may have missed because of bad
+     *     blocks. A scan with digests fails instead
      */
-    public record Slice(List<byte[]> lines, List<RecordDigest> digests, String cursor, long total) {}
+    public record Slice(
+            List<byte[]> lines, List<RecordDigest> digests, String cursor, long total, KeyRanges unreadable) {
+        public Slice(List<byte[]> lines, List<RecordDigest> digests, String cursor, long total) {
+            this(lines, digests, cursor, total, KeyRanges.NONE);
+        }
+    }
 
     /** Lists this node's keys that hold a value. */
     public record ListKeys(KeysRequest request) implements StorageMessages, AboutNode<ListedPage> {}

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Rows on disk, sorted by the unsigned bytes of their keys. Calls block, so no event loop makes them. One thread at a time applies
@@ -65,6 +66,12 @@ public interface Table {
 
     /** Whether compaction is at least halfway to being {@linkplain #isBehind behind}. Called by the thread that applies batches. */
     boolean isLagging();
+
+    /**
+     * The damage that a compaction has met, as of the last batch. The table then compacts no more, and so falls {@linkplain #isBehind
+     * behind} in time. If it cannot go on at all, {@link #apply} changes nothing and throws a {@link DamagedTableException}.
+     */
+    Optional<DamagedTableException> compactionDamage();
 
     /** The names and sizes of the files that the next start would need. */
     Map<String, Long> fileSizes() throws IOException;

@@ -12,6 +12,7 @@ import io.kvorum.json.fast.ByteScan;
 import io.kvorum.json.fast.FastJson;
 import io.kvorum.replication.Replicas;
 import io.kvorum.request.RequestRules;
+import io.kvorum.storage.BadBlock;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordCodec;
@@ -210,6 +211,8 @@ public final class FetchCodec {
             Found one = found.get(i);
             if (refusals.containsKey(i)) {
                 parts.add(ResultLines.encode(refusals.get(i)));
+            } else if (one.unreadable()) {
+                parts.add(ResultLines.encode(BadBlock.failure()));
             } else if (one.same()) {
                 parts.add(SAME);
             } else if (one.record() != null) {

@@ -36,6 +36,9 @@ import java.util.Map;
  * <p>The response has one record per line, followed by a line with either the next cursor or the end of the transfer:
  * <pre>{"next":"7-2"}   or   {"end":true,"records":1234,"state":"whole"}</pre>
  *
+ * <p>A source that has skipped bad blocks adds their ranges to the end, as in {@code "unreadable":"17-18"}. A receiver before
+ * 0.9.0 refuses that unknown field, and so never takes such a delivery for complete.
+ *
  * <p>The cursor {@code "offer"} requests a first page too, but lets a large source respond with only this line:
  * <pre>{"offer":"5f3a","records":250000,"state":"whole","inKeyOrder":true}</pre>
  * A node before 0.6.0 refuses that cursor, but only after it has fetched the member list, which it would not do for an
@@ -80,7 +83,9 @@ public final class TransferCodec {
                     OFFER,
                     Kind.TEXT,
                     "inKeyOrder",
-                    Kind.FLAG));
+                    Kind.FLAG,
+                    "unreadable",
+                    Kind.TEXT));
 
     private TransferCodec() {}
 
@@ -191,6 +196,9 @@ public final class TransferCodec {
                         .put("records", slice.total())
                         .put("state", state.wireName())
                 : new JsonObject().put("next", slice.cursor());
+        if (slice.cursor() == null && !slice.unreadable().isEmpty()) {
+            last.put("unreadable", slice.unreadable().toString());
+        }
         parts.add(PlainJson.encode(last).appendString("\n").getBytes());
         return parts;
     }
@@ -253,9 +261,17 @@ public final class TransferCodec {
             return new TransferPage(records, sendable(next), 0, null);
         }
         if (next == null && end && total != null && total >= 0 && state != null) {
-            return new TransferPage(records, null, total, state);
+            return new TransferPage(records, null, total, state).without(unreadable(fields.text("unreadable")));
         }
         throw MalformedRecordException.content("the last line has no valid \"next\" or \"end\" field");
+    }
+
+    private static KeyRanges unreadable(String textOrNull) throws MalformedRecordException {
+        try {
+            return textOrNull == null ? KeyRanges.NONE : KeyRanges.parse(textOrNull);
+        } catch (IllegalArgumentException e) {
+            throw MalformedRecordException.content("\"unreadable\" is invalid: " + e.getMessage());
+        }
     }
 
     /** Checks that the cursor can be sent back unchanged. A JSON escape can express text that UTF-8 cannot encode. */

@@ -91,8 +91,9 @@ public final class VoterCalls {
     private static byte[] page(TransferPage page) {
         List<byte[]> lines = page.records().stream().map(Record::line).toList();
         Buffer body = Buffer.buffer();
-        TransferCodec.encodePage(new StorageMessages.Slice(lines, List.of(), page.cursor(), page.total()), page.state())
-                .forEach(body::appendBytes);
+        StorageMessages.Slice slice =
+                new StorageMessages.Slice(lines, List.of(), page.cursor(), page.total(), page.unreadable());
+        TransferCodec.encodePage(slice, page.state()).forEach(body::appendBytes);
         return body.getBytes();
     }
 }

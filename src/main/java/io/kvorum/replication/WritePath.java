@@ -14,6 +14,7 @@ import io.kvorum.request.RequestOptions;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.ring.PreferenceList;
+import io.kvorum.storage.BadBlock;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Dot;
 import io.kvorum.version.HybridTimestamp;
@@ -96,10 +97,26 @@ final class WritePath {
 
     /** Checks the quota. A node that is not a replica of the key leaves that to the replica to which it forwards. */
     private Future<WriteAnswer> admit(WriteRequest request) {
-        return quota.isNeeded(request)
+        Future<WriteAnswer> routed = quota.isNeeded(request)
                         && layout.get().ring().replicas(request.key()).contains(settings.self())
                 ? quota.require(request).compose(admitted -> route(request))
                 : route(request);
+        return routed.recover(failure -> forwardIfDamaged(request, failure));
+    }
+
+    /** Forwards a write for which this node cannot read the key's record. If it was forwarded here, its sender fails over. */
+    private Future<WriteAnswer> forwardIfDamaged(WriteRequest request, Throwable failure) {
+        if (!BadBlock.isCauseOf(failure) || request.forwarded()) {
+            return Future.failedFuture(failure);
+        }
+        return forwarder.forward(request, otherLiveNodes(layout.get().ring().replicas(request.key())), failure);
+    }
+
+    private List<String> otherLiveNodes(PreferenceList replicas) {
+        return replicas.nodes().stream()
+                .filter(node ->
+                        !node.equals(settings.self()) && ports.replicas().isUp(node))
+                .toList();
     }
 
     /**
@@ -282,10 +299,7 @@ final class WritePath {
      */
     private Future<WriteAnswer> forwardDeleteIfFull(WriteRequest request, PreferenceList replicas, Throwable failure) {
         boolean full = ReplicaFailures.isFull(failure);
-        List<String> others = replicas.nodes().stream()
-                .filter(node ->
-                        !node.equals(settings.self()) && ports.replicas().isUp(node))
-                .toList();
+        List<String> others = otherLiveNodes(replicas);
         return full && request.isDelete() && !request.forwarded() && !others.isEmpty()
                 ? forwarder.forward(request, others, failure)
                 : Future.failedFuture(failure);

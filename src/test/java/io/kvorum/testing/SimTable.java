@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -49,6 +50,9 @@ public final class SimTable implements Table {
     /** Simulates a smaller compaction backlog, at which writes are still accepted. */
     private boolean isLagging;
 
+    /** Null until {@link #failCompaction}. */
+    private DamagedTableException compactionDamage;
+
     private long rowsRead;
     private long bytesRead;
     private int compactions;
@@ -58,6 +62,7 @@ public final class SimTable implements Table {
 
     /** The transient faults that can be injected into a single call. */
     public enum Fault {
+        /** An I/O error. For corruption, see {@link SimTable#damage}. */
         FAILED_READ,
         BEHIND,
         FULL
@@ -138,7 +143,7 @@ public final class SimTable implements Table {
     @Override
     public byte[] get(byte[] key) throws IOException {
         if (shouldInject.test(Fault.FAILED_READ)) {
-            throw new DamagedTableException("a read failed", null);
+            throw new IOException("a read failed");
         }
         return read(key);
     }
@@ -233,6 +238,16 @@ public final class SimTable implements Table {
     @Override
     public boolean isLagging() {
         return isLagging || isBehind;
+    }
+
+    @Override
+    public Optional<DamagedTableException> compactionDamage() {
+        return Optional.ofNullable(compactionDamage);
+    }
+
+    /** Lets a compaction meet a bad block. */
+    public void failCompaction() {
+        compactionDamage = new DamagedTableException("a compaction met a damaged block", null);
     }
 
     @Override

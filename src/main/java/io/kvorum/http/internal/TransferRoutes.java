@@ -68,7 +68,8 @@ final class TransferRoutes {
         // Send the current member list. With the list from before the call, the caller would conclude that this node is
         // behind.
         gate.addTopologyHeaders(exchange);
-        Slice page = new Slice(slice.lines(), slice.digests(), cursors.of(slice.cursor()), slice.total());
+        Slice page = new Slice(
+                slice.lines(), slice.digests(), cursors.of(slice.cursor()), slice.total(), slice.unreadable());
         return Answer.lines(TransferCodec.encodePage(page, cursors.state()));
     }
 

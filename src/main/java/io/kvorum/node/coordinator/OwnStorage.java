@@ -31,6 +31,7 @@ import io.kvorum.request.ListedValue;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.ring.Buckets;
 import io.kvorum.ring.KeyRanges;
+import io.kvorum.storage.BadBlock;
 import io.kvorum.storage.engine.Appended;
 import io.kvorum.storage.metadata.PurgeHorizon;
 import io.kvorum.storage.table.Expired;
@@ -246,7 +247,10 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
     @Override
     public Future<Record> held(String key, long deadlineNanos) {
         return bus.ask(StorageMessages.Fetch.of(key), remainingMillis(deadlineNanos))
-                .map(fetched -> fetched.found().get(0).record());
+                .map(fetched -> fetched.found().get(0))
+                .compose(found -> found.unreadable()
+                        ? Future.failedFuture(BadBlock.failure())
+                        : Future.succeededFuture(found.record()));
     }
 
     /** See {@link Replicas#lookup}. */
@@ -416,7 +420,8 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
                     records.add(RecordCodec.decode(line));
                 }
                 return Future.succeededFuture(
-                        new TransferPage(records, slice.cursor(), slice.total(), TransferPage.State.WHOLE));
+                        new TransferPage(records, slice.cursor(), slice.total(), TransferPage.State.WHOLE)
+                                .without(slice.unreadable()));
             } catch (MalformedRecordException e) {
                 return Future.failedFuture(e);
             }

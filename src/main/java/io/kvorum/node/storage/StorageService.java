@@ -15,6 +15,7 @@ import io.kvorum.replication.purge.BulkRemoval;
 import io.kvorum.replication.purge.ReservedRecords;
 import io.kvorum.replication.purge.TombstoneGuard;
 import io.kvorum.replication.watch.MemberJournal;
+import io.kvorum.storage.BadBlock;
 import io.kvorum.storage.StorageListener;
 import io.kvorum.storage.StoragePorts;
 import io.kvorum.storage.StorageSettings;
@@ -285,7 +286,16 @@ public final class StorageService {
         List<Found> results = new ArrayList<>(fetch.wanted().size());
         long bytes = 0;
         for (StorageMessages.Wanted wanted : fetch.wanted()) {
-            StoredRecord held = engine.find(wanted.key());
+            StoredRecord held;
+            try {
+                held = engine.find(wanted.key());
+            } catch (KvorumException failure) {
+                if (!BadBlock.isCauseOf(failure)) {
+                    throw failure;
+                }
+                results.add(Found.UNREADABLE);
+                continue;
+            }
             if (held == null) {
                 results.add(Found.NOTHING);
             } else if (bytes > 0 && bytes + held.length() > fetch.maxBytes()) {

@@ -109,7 +109,7 @@ final class StoreWalks {
         walks.removeIf(walk -> now - walk.usedNanos > KEEP_NANOS);
         if (asked.cursor() == null) {
             Walk records = store.apply(new Selection(asked.wanted(), reservedOnly, asked.deletedBefore()));
-            return next(open(now), new Position(null, records, 0), asked);
+            return next(open(now), new Position(null, asked.withDigest() ? records : records.skippingDamage(), 0), asked);
         }
         for (OpenWalk walk : walks) {
             for (int i = 0; i < walk.positions.size(); i++) {
@@ -129,7 +129,9 @@ final class StoreWalks {
         Future<Slice> slice = of.size() <= sliceRecords && of.bytes() <= SLICE_BYTES
                 ? next(new NextSlice(wanted, 0, false, null))
                 : Future.succeededFuture();
-        return slice.map(first -> new SliceOrSize(first, of.size(), of.isInKeyOrder()));
+        // After an offer, digests may show that the receiver has the unreadable records from another source.
+        return slice.map(first -> new SliceOrSize(
+                first != null && first.unreadable().isEmpty() ? first : null, of.size(), of.isInKeyOrder()));
     }
 
     private Future<Slice> next(OpenWalk walk, Position from, NextSlice asked) {
@@ -144,7 +146,8 @@ final class StoreWalks {
                 walks.remove(walk);
             }
             long total = from.total() + page.lines.size();
-            return new Slice(page.lines, page.digests, walk.hasEnded ? null : walk.remember(records, total), total);
+            String cursor = walk.hasEnded ? null : walk.remember(records, total);
+            return new Slice(page.lines, page.digests, cursor, total, records.unreadable());
         });
     }
 

@@ -6,6 +6,7 @@ import io.kvorum.replication.Scope;
 import io.kvorum.replication.digest.BucketScans;
 import io.kvorum.replication.digest.Differences;
 import io.kvorum.ring.KeyRanges;
+import io.kvorum.storage.BadBlock;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
@@ -49,6 +50,9 @@ final class DifferencePull {
     /** The ranges that the source has sent completely during this attempt, which need no comparison. */
     private KeyRanges copiedWhole = KeyRanges.NONE;
 
+    /** The keys in which the source may differ from this node, but whose records it cannot read. */
+    private KeyRanges unreadable = KeyRanges.NONE;
+
     /**
      * Prepares the attempt.
      *
@@ -82,10 +86,19 @@ final class DifferencePull {
             scope.after(INCOMPLETE_WAITS_MILLIS, () -> awaitTurn(this::compare));
         }
         return compared.future()
+                .recover(this::fetchAllIfDamaged)
                 .compose(all -> askForOffer())
                 .compose(again -> again.offer() != null && offer.isContinuedBy(again.offer())
-                        ? Future.succeededFuture(new TransferPage(List.of(), null, 0, offer.state()))
+                        ? Future.succeededFuture(
+                                new TransferPage(List.of(), null, 0, offer.state()).without(unreadable))
                         : Future.failedFuture(TransferCursors.outdated()));
+    }
+
+    /** A bad block among the hash rows leaves a node without digests, although it can read its records. */
+    private Future<Void> fetchAllIfDamaged(Throwable failure) {
+        return BadBlock.isCauseOf(failure)
+                ? fetchMissing(wanted.ranges().minus(copiedWhole), TransferScan.ALL)
+                : Future.failedFuture(failure);
     }
 
     private Future<TransferPage> askForOffer() {
@@ -133,8 +146,9 @@ final class DifferencePull {
         if (copy.begin(present)) {
             TransferScan scan = copy.scan();
             return fetch(claim.ranges(), scan, page -> progress.copied(copy.after(page), copy.isResumable()))
-                    .onSuccess(all ->
-                            copiedWhole = scan.afterKey() == null ? copiedWhole.plus(claim.ranges()) : copiedWhole);
+                    .map(skipped -> claim.ranges().minus(skipped))
+                    .onSuccess(sent -> copiedWhole = scan.afterKey() == null ? copiedWhole.plus(sent) : copiedWhole)
+                    .mapEmpty();
         }
         if (copy.wasFinished()) {
             progress.copied(claim, false);
@@ -180,11 +194,18 @@ final class DifferencePull {
         }
         KeyRanges first = differing.count() <= MAX_RANGES ? differing : differing.before(differing.start(MAX_RANGES));
         boolean isSparse = BulkCopy.isSparse(first, progress.heldBy(source.id()));
-        return fetch(first, isSparse ? TransferScan.BY_INDEX : TransferScan.ALL, page -> {})
+        return fetchMissing(first, isSparse ? TransferScan.BY_INDEX : TransferScan.ALL)
                 .compose(fetched -> fetchDiffering(differing.minus(first)));
     }
 
-    private Future<Void> fetch(KeyRanges ranges, TransferScan scan, Consumer<TransferPage> whenMerged) {
+    private Future<Void> fetchMissing(KeyRanges ranges, TransferScan scan) {
+        return fetch(ranges, scan, page -> {})
+                .onSuccess(skipped -> unreadable = unreadable.plus(skipped.within(ranges)))
+                .mapEmpty();
+    }
+
+    /** Yields the keys that the source could not read. */
+    private Future<KeyRanges> fetch(KeyRanges ranges, TransferScan scan, Consumer<TransferPage> whenMerged) {
         PagedPull pull = new PagedPull(scope, source, wanted.request().of(ranges, scan), ports, page -> {
             whenReceived.accept(page.records().size());
             whenMerged.accept(page);

@@ -18,7 +18,7 @@ final class PagedPull {
     private final Member source;
     private final RangeTransfer.Ports ports;
     private final Function<TransferPage, Future<Void>> whenMerged;
-    private final Promise<Void> end = Promise.promise();
+    private final Promise<KeyRanges> end = Promise.promise();
     private TransferRequest request;
     private String cursor;
     private long records;
@@ -43,8 +43,8 @@ final class PagedPull {
         this.whenMerged = whenMerged;
     }
 
-    /** Completes when all records are on disk. */
-    Future<Void> run() {
+    /** Completes when all records are on disk, and yields the keys that the source could not read. */
+    Future<KeyRanges> run() {
         next();
         return end.future();
     }
@@ -82,7 +82,7 @@ final class PagedPull {
             if (cursor != null) {
                 next();
             } else {
-                end.complete();
+                end.complete(page.unreadable());
             }
         });
     }

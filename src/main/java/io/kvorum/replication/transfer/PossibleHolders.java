@@ -20,9 +20,9 @@ import java.util.stream.Stream;
  * that stayed, because adding nodes only ever takes keys away from the existing nodes.
  */
 final class PossibleHolders {
-    /** The possible holders that have not delivered yet, each with the ranges that it may hold. */
+    /** For each possible holder, the ranges that it may hold and has not delivered yet. */
     private final Map<String, KeyRanges> silent = new TreeMap<>();
-    /** The possible holders that have delivered, but may lack writes that they acknowledged. */
+    /** For each possible holder, the ranges that it has delivered while it may lack writes that it acknowledged. */
     private final Map<String, KeyRanges> incomplete = new TreeMap<>();
 
     private final Map<String, KeyRanges> all;
@@ -83,15 +83,18 @@ final class PossibleHolders {
      * nodes from which it receives them are possible holders themselves. Two newcomers therefore never wait for each
      * other.
      *
+     * @param unreadable the keys for which this delivery changes nothing
      * @return the ranges that enough holders have delivered by now, and those of which no other holder has more
      */
-    KeyRanges gave(String node, TransferPage.State state) {
-        KeyRanges held = silent.containsKey(node) ? silent.remove(node) : incomplete.remove(node);
-        if (held != null) {
-            given = given.plus(held);
-            if (state != TransferPage.State.WHOLE && state != TransferPage.State.GAINING) {
-                incomplete.put(node, held);
-            }
+    KeyRanges gave(String node, TransferPage.State state, KeyRanges unreadable) {
+        KeyRanges held = silent.getOrDefault(node, KeyRanges.NONE)
+                .plus(incomplete.getOrDefault(node, KeyRanges.NONE))
+                .minus(unreadable);
+        silent.computeIfPresent(node, (same, ranges) -> ranges.minus(held));
+        incomplete.computeIfPresent(node, (same, ranges) -> ranges.minus(held));
+        given = given.plus(held);
+        if (state != TransferPage.State.WHOLE && state != TransferPage.State.GAINING) {
+            incomplete.merge(node, held, KeyRanges::plus);
         }
         List<KeyRanges> missing = Stream.concat(silent.values().stream(), incomplete.values().stream())
                 .toList();

@@ -194,6 +194,11 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
         return run == null || run.isReceived() ? Set.of() : run.awaited();
     }
 
+    /** The sources whose bad blocks keep this node from serving some keys, in the order of their ids. */
+    public List<String> damagedSources() {
+        return run == null || run.isReceived() ? List.of() : run.damagedSources();
+    }
+
     /** Whether no page can still be in transit to this node from a source that matters. */
     public boolean isAtRest(Predicate<String> matters) {
         return readGate.isConfirmed() && (run == null || run.isOver(matters)) && !restartWouldAskDeparted();
@@ -409,8 +414,9 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
                         wanted.share(),
                         sources.stream().map(Member::id).toList(),
                         needed);
-        BiPredicate<String, TransferPage.State> suffices = (source, state) -> {
-            KeyRanges received = holders.gave(source, state).within(wanted);
+        BiPredicate<String, TransferPage> suffices = (source, last) -> {
+            KeyRanges received =
+                    holders.gave(source, last.state(), last.unreadable()).within(wanted);
             readGate.open(received);
             return received.equals(wanted);
         };

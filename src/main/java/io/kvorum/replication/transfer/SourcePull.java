@@ -2,6 +2,7 @@ package io.kvorum.replication.transfer;
 
 import io.kvorum.cluster.Member;
 import io.kvorum.failure.Invariant;
+import io.kvorum.ring.KeyRanges;
 import io.vertx.core.Future;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -38,8 +39,14 @@ final class SourcePull {
     private int firstPages;
     private int offers;
 
-    /** The last offer whose records have all arrived; null if there is none. */
+    /** The last offer whose readable records have all arrived; null if there is none. */
     private TransferOffer fulfilled;
+
+    /** The keys that the source could not read under {@link #fulfilled}. */
+    private KeyRanges unreadable = KeyRanges.NONE;
+
+    /** Whether bad blocks left the source's latest delivery incomplete. */
+    private boolean isDamaged;
 
     SourcePull(Member lastKnown) {
         this.lastKnown = lastKnown;
@@ -91,7 +98,13 @@ final class SourcePull {
         cursor = page.cursor();
         if (cursor != null) {
             failures = firstPages - 1;
+        } else {
+            isDamaged = !page.unreadable().isEmpty();
         }
+    }
+
+    boolean isDamaged() {
+        return isDamaged;
     }
 
     void failed() {
@@ -103,9 +116,9 @@ final class SourcePull {
         records = 0;
     }
 
-    /** Whether the offer only continues one whose records have all arrived. */
-    boolean hasFulfilled(TransferOffer offer) {
-        return fulfilled != null && fulfilled.isContinuedBy(offer);
+    /** The part of the wanted ranges that the source has yet to deliver under this offer. */
+    KeyRanges outstanding(TransferOffer offer, KeyRanges wanted) {
+        return fulfilled != null && fulfilled.isContinuedBy(offer) ? unreadable : wanted;
     }
 
     /**
@@ -116,6 +129,9 @@ final class SourcePull {
     Future<TransferPage> follow(TransferOffer offer, Function<IntConsumer, Future<TransferPage>> attempt) {
         int earlierAttempts = offers++;
         return attempt.apply(count -> failures = count > 0 ? earlierAttempts : failures)
-                .onSuccess(last -> fulfilled = offer);
+                .onSuccess(last -> {
+                    fulfilled = offer;
+                    unreadable = last.unreadable();
+                });
     }
 }

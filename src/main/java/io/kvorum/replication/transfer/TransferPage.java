@@ -1,5 +1,6 @@
 package io.kvorum.replication.transfer;
 
+import io.kvorum.ring.KeyRanges;
 import io.kvorum.version.Record;
 import java.util.List;
 import java.util.Locale;
@@ -12,8 +13,11 @@ import java.util.Locale;
  * @param total the number of records in all pages; known only on the last page
  * @param state how complete the source's records are; null except on the last page
  * @param offer what the source says instead of sending a first page; otherwise null
+ * @param unreadable the keys for which the source does not count, because bad blocks hide their records; known only on
+ *     the last page
  */
-public record TransferPage(List<Record> records, String cursor, long total, State state, TransferOffer offer) {
+public record TransferPage(
+        List<Record> records, String cursor, long total, State state, TransferOffer offer, KeyRanges unreadable) {
     /** Whether the source has all the keys that were ever assigned to it, up to the epoch in the request. */
     public enum State {
         /** The source has all those keys, or has handed them over. */
@@ -49,11 +53,16 @@ public record TransferPage(List<Record> records, String cursor, long total, Stat
     }
 
     public TransferPage(List<Record> records, String cursor, long total, State state) {
-        this(records, cursor, total, state, null);
+        this(records, cursor, total, state, null, KeyRanges.NONE);
     }
 
     public static TransferPage of(TransferOffer offer) {
-        return new TransferPage(List.of(), null, 0, null, offer);
+        return new TransferPage(List.of(), null, 0, null, offer, KeyRanges.NONE);
+    }
+
+    /** This page, from a source that could not read these keys. */
+    public TransferPage without(KeyRanges keys) {
+        return new TransferPage(records, cursor, total, state, offer, keys);
     }
 
     /** The size of the records as lines. */
@@ -66,6 +75,6 @@ public record TransferPage(List<Record> records, String cursor, long total, Stat
      * reported.
      */
     public TransferPage passedOver() {
-        return state == null ? this : new TransferPage(records, cursor, total, State.PASSED_OVER);
+        return state == null ? this : new TransferPage(records, cursor, total, State.PASSED_OVER, null, unreadable);
     }
 }

@@ -6,6 +6,7 @@ import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.Scope;
 import io.kvorum.replication.transfer.SourcePull.State;
 import io.kvorum.ring.KeyRanges;
+import io.kvorum.storage.BadBlock;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,7 @@ final class TransferRun {
     private final Runnable whenReceived;
     private final Sources successors;
 
-    private final BiPredicate<String, TransferPage.State> suffices;
+    private final BiPredicate<String, TransferPage> suffices;
 
     /** Whether nodes other than the sources may have records that the sources lack. */
     private final boolean othersMayHaveMore;
@@ -78,7 +79,7 @@ final class TransferRun {
      *
      * @param needed how many sources must deliver everything, unless no other source has more
      * @param successors null if no member can stand in for a departed node
-     * @param suffices called for each source that has delivered all that it has. Returns whether that is enough, even with
+     * @param suffices called with the last page of each source. Returns whether that is enough, even with
      *     fewer than {@code needed} sources
      * @param member looks up a node's current address; yields null if the node is no longer a member
      * @param whenReceived called once, when enough sources have delivered
@@ -89,7 +90,7 @@ final class TransferRun {
             List<Member> sources,
             int needed,
             Sources successors,
-            BiPredicate<String, TransferPage.State> suffices,
+            BiPredicate<String, TransferPage> suffices,
             RangeTransfer.Ports ports,
             Function<String, Member> member,
             Runnable whenReceived) {
@@ -116,7 +117,7 @@ final class TransferRun {
         this.wanted = sources.wanted();
         this.needed = sources.needed();
         this.successors = null;
-        this.suffices = (node, state) -> false;
+        this.suffices = (node, last) -> false;
         this.ports = ports;
         this.member = member;
         this.whenReceived = whenReceived;
@@ -156,6 +157,14 @@ final class TransferRun {
      */
     boolean missesSource() {
         return missesSource;
+    }
+
+    /** The sources that have delivered all but the keys in their bad blocks. */
+    List<String> damagedSources() {
+        return pulls.values().stream()
+                .filter(SourcePull::isDamaged)
+                .map(SourcePull::node)
+                .toList();
     }
 
     long records() {
@@ -203,15 +212,17 @@ final class TransferRun {
 
     /** Fetches what this node lacks of the offered records, and yields an empty last page. */
     private Future<TransferPage> follow(SourcePull pull, Member source, TransferOffer offer) {
-        if (pull.hasFulfilled(offer)) {
+        KeyRanges outstanding = pull.outstanding(offer, wanted.ranges());
+        if (outstanding.isEmpty()) {
             // The source is still receiving. Comparing with it again pays only once it has finished.
             return Future.succeededFuture(new TransferPage(List.of(), null, 0, offer.state()));
         }
         boolean hasLeft = member.apply(source.id()) == null;
+        Wanted rest = new Wanted(request(), outstanding, wanted.progress());
         return pull.follow(
                 offer,
                 onBatch -> scope.inChild(attempt -> new DifferencePull(
-                                attempt, source, hasLeft, wanted, offer, ports, onBatch.andThen(this::count))
+                                attempt, source, hasLeft, rest, offer, ports, onBatch.andThen(this::count))
                         .run()));
     }
 
@@ -241,13 +252,17 @@ final class TransferRun {
             failed(
                     pull,
                     new IllegalStateException("Expected " + page.total() + " records, but received " + pull.records()));
+        } else if (pull.isDamaged()) {
+            // The source stays awaited: it may hold the only copy of a write, which only a salvage may give up.
+            sufficed |= !received && suffices.test(pull.node(), page);
+            failed(pull, BadBlock.failure());
         } else if (page.state() == TransferPage.State.RECEIVING || page.state() == TransferPage.State.GAINING) {
-            sufficed |= !received && suffices.test(pull.node(), page.state());
+            sufficed |= !received && suffices.test(pull.node(), page);
             pull.foundSourceReceiving();
             whenIncomplete.run();
             failed(pull, new IllegalStateException("The source node is itself still receiving data"));
         } else {
-            sufficed |= !received && suffices.test(pull.node(), page.state());
+            sufficed |= !received && suffices.test(pull.node(), page);
             if (page.state() == TransferPage.State.WHOLE) {
                 done++;
             } else {

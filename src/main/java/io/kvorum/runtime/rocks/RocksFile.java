@@ -28,9 +28,14 @@ record RocksFile(Path file) implements Tables.TableFile {
                 read(reader, SstFileReaderIterator::seekToLast, SstFileReaderIterator::prev, rows);
             }
         } catch (RocksDBException e) {
-            boolean unreadable = e.getStatus() != null && e.getStatus().getCode() == Status.Code.IOError;
-            throw unreadable ? new IOException(e.getMessage(), e) : new DamagedTableException(e.getMessage(), e);
+            throw translated(e);
         }
+    }
+
+    /** Any failure to read a single file is damage, unless it is an I/O error. */
+    static IOException translated(RocksDBException e) {
+        boolean unreadable = e.getStatus() != null && e.getStatus().getCode() == Status.Code.IOError;
+        return unreadable ? new IOException(e.getMessage(), e) : new DamagedTableException(e.getMessage(), e);
     }
 
     private static void read(

@@ -1,10 +1,14 @@
 package io.kvorum.runtime.rocks;
 
+import io.kvorum.port.DamagedTableException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -32,31 +36,38 @@ final class RocksFileCheck {
         return name.replace("/", "");
     }
 
-    /** Verifies a file to which the database has written this many bytes. */
+    /**
+     * Verifies a file to which the database has written this many bytes.
+     *
+     * @throws DamagedTableException unless the failure is an I/O error
+     */
     static void verify(Path file, long size) throws IOException {
         if (Files.notExists(file)) {
-            throw new IOException("the file is missing");
+            throw new DamagedTableException("the file is missing", null);
         }
         // RocksDB would take a shortened manifest for a torn write.
         if (Files.size(file) < size) {
-            throw new IOException("the file is truncated");
+            throw new DamagedTableException("the file is truncated", null);
         }
-        try (Options options = new Options();
+        // A reader without a filter policy would leave out the partitions of the Bloom filter.
+        try (BloomFilter filter = new BloomFilter(RocksOptions.BLOOM_BITS_PER_KEY);
+                Options options =
+                        new Options().setTableFormatConfig(new BlockBasedTableConfig().setFilterPolicy(filter));
                 SstFileReader reader = new SstFileReader(options)) {
             if (file.getFileName().toString().startsWith(MANIFEST)) {
                 // This reads CURRENT, and then every record of the manifest.
                 if (RocksDB.listColumnFamilies(options, file.getParent().toString())
                         .isEmpty()) {
-                    // The binding drops the cause. If it was a lack of descriptors, this reports it.
-                    Files.newInputStream(file).close();
-                    throw new IOException("the file or CURRENT is damaged");
+                    // The binding drops the cause. If it was an I/O error, this reports it.
+                    Files.copy(file, OutputStream.nullOutputStream());
+                    throw new DamagedTableException("the file or CURRENT is damaged", null);
                 }
             } else {
                 reader.open(file.toString());
                 reader.verifyChecksum();
             }
         } catch (RocksDBException e) {
-            throw new IOException(e.getMessage(), e);
+            throw RocksFile.translated(e);
         }
     }
 }

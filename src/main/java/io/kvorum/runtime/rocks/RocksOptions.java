@@ -67,7 +67,7 @@ final class RocksOptions implements AutoCloseable {
     /** The first byte of a key is the kind of its row. */
     private static final int KIND_BYTES = 1;
 
-    private static final int BLOOM_BITS_PER_KEY = 10;
+    static final int BLOOM_BITS_PER_KEY = 10;
     private static final int DELETION_WINDOW = 8_192;
 
     private final Deque<AbstractNativeReference> owned = new ArrayDeque<>();

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -33,9 +34,9 @@ import org.rocksdb.WriteBatch;
  * <p>An existing table is read-only until its first write. Opening for writes needs room on the disk, and deletes every file that the
  * manifest does not name, even if the manifest has lost its end.
  *
- * <p>Errors follow RocksDB's "Background Error Handling". Corruption is unrecoverable. A full disk is a hard error, from which RocksDB
- * resumes by itself. Any other I/O error of a flush or compaction leaves the instance read-only until it is reopened. This class does
- * that if the cause was a lack of file descriptors; other causes mean that the disk has failed.
+ * <p>Errors follow RocksDB's "Background Error Handling". A full disk is a hard error, from which RocksDB resumes by itself. Any other
+ * error of a flush or compaction leaves the instance read-only until it is reopened. This class does that if the cause was a lack of file
+ * descriptors or a corrupt block; other causes mean that the disk has failed.
  */
 final class RocksTable implements Table {
     private static final int CACHE_PART_OF_HEAP = 16;
@@ -71,6 +72,8 @@ final class RocksTable implements Table {
 
     /** Whether the instance refuses writes until it is reopened. Used by the thread that applies batches. */
     private boolean needsReopening;
+    /** Null while no compaction has met damage. Used by the thread that applies batches. */
+    private DamagedTableException compactionDamage;
     /** Guards against calls into a closed database, which would crash the JVM. */
     private final ReadWriteLock closing = new ReentrantReadWriteLock();
 
@@ -301,6 +304,9 @@ final class RocksTable implements Table {
         } catch (NotOpenedException e) {
             needsReopening = true;
             throw e;
+        } catch (DamagedTableException e) {
+            stopCompacting(e);
+            apply(batch);
         }
         if (unsampledBytes >= SAMPLE_BYTES) {
             unsampledBytes = 0;
@@ -308,6 +314,23 @@ final class RocksTable implements Table {
             updateCompactionPause();
             sample();
         }
+    }
+
+    /** Prepares for a {@link #reopen} without compactions, which would meet the same block again. Throws if that cannot help. */
+    private void stopCompacting(DamagedTableException damage) throws IOException {
+        if (compactionDamage != null) {
+            throw damage;
+        }
+        compactionDamage = damage;
+        options.database.setDisableAutoCompactions(true);
+        // The stopped instance still reads, so it stays if the damage would keep a new one from opening.
+        read(() -> RocksDB.openReadOnly(options.database, directory.toString())).close();
+        needsReopening = true;
+    }
+
+    @Override
+    public Optional<DamagedTableException> compactionDamage() {
+        return Optional.ofNullable(compactionDamage);
     }
 
     private void trimUnflushed() {
@@ -372,7 +395,7 @@ final class RocksTable implements Table {
     private void updateCompactionPause() {
         try {
             call(() -> {
-                if (writable) {
+                if (writable && compactionDamage == null) {
                     compactionPause.update(db);
                 }
                 return null;
@@ -458,7 +481,7 @@ final class RocksTable implements Table {
             }
             // A compaction may have deleted the file meanwhile.
             if (fileSizes().containsKey(name)) {
-                throw new DamagedTableException(name + ": " + e.getMessage(), e);
+                throw new DamagedTableException(name + ": " + e.getMessage(), e, !(e instanceof DamagedTableException));
             }
         }
     }

@@ -9,6 +9,7 @@ import io.kvorum.port.Table;
 import io.kvorum.port.Tables;
 import io.kvorum.request.Directory;
 import io.kvorum.ring.Buckets;
+import io.kvorum.ring.KeyRanges;
 import io.kvorum.storage.journal.Fingerprint;
 import io.kvorum.storage.journal.Journal;
 import io.kvorum.storage.table.Expired;
@@ -34,6 +35,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -59,6 +61,7 @@ public final class DiskStore implements Store {
     private final TablePrefetcher prefetcher;
     private final PrefetchedSlices slices;
     private Function<IOException, RuntimeException> failed = UncheckedIOException::new;
+    private Consumer<DamagedTableException> skipped = damage -> {};
     private long removedBytes;
 
     /** The value of {@link Rows#UPGRADE}. */
@@ -120,6 +123,11 @@ public final class DiskStore implements Store {
      */
     public void onFailure(Function<IOException, RuntimeException> handler) {
         failed = handler;
+    }
+
+    /** Sets the listener for damage that a scan leaves out without failing. */
+    public void onSkipped(Consumer<DamagedTableException> listener) {
+        skipped = listener;
     }
 
     private <T> T call(TableCall<T> call) {
@@ -289,7 +297,9 @@ public final class DiskStore implements Store {
     @Override
     public String expired(
             Expired kind, String cursor, long untilMillis, Predicate<String> wanted, Predicate<StoredRecord> action) {
-        return call(() -> new Slice(table).expired(kind, cursor, untilMillis, wanted, holding(action)));
+        // A damaged record only stays longer, and must not keep all later ones from being removed.
+        Slice.Lines readable = holding(action).skipping((key, damage) -> skipped.accept(damage));
+        return call(() -> new Slice(table).expired(kind, cursor, untilMillis, wanted, readable));
     }
 
     private Slice.Lines holding(Predicate<StoredRecord> action) {
@@ -313,7 +323,7 @@ public final class DiskStore implements Store {
 
     @Override
     public Walk walk(Selection selection) {
-        return walk(selection, null);
+        return new TableWalk(selection, null, null);
     }
 
     @Override
@@ -321,44 +331,74 @@ public final class DiskStore implements Store {
         return true;
     }
 
-    private Walk walk(Selection selection, byte[] firstRow) {
-        return new Walk() {
-            private byte[] cursor = firstRow;
+    private final class TableWalk implements Walk {
+        private final Selection selection;
+        /** Keeps the position instead of {@link #cursor} if the walk skips damage; otherwise null. */
+        private final SkippingScan skipping;
 
-            @Override
-            public boolean next(long nowMillis, Predicate<StoredRecord> action) {
-                Slice.Lines lines = holding(record -> !selection.includes(record, nowMillis) || action.test(record));
-                cursor = call(() -> slices.selected(selection, cursor, lines));
-                return cursor != null;
-            }
+        private byte[] cursor;
 
-            @Override
-            public void prefetch(Runnable then) {
-                byte[] from = cursor;
-                if (Slice.isInKeyOrder(selection)) {
-                    slices.prefetch(selection, from, then);
-                } else {
-                    prefetcher.run(() -> new Slice(table).selected(selection, from, Slice.Lines.IGNORED), then);
-                }
-            }
+        TableWalk(Selection selection, byte[] cursor, SkippingScan skipping) {
+            this.selection = selection;
+            this.cursor = cursor;
+            this.skipping = skipping;
+        }
 
-            @Override
-            public boolean nextHashes(Hashes hashes) {
-                cursor = call(() -> new Slice(table).hashes(selection.ranges(), cursor, hashes));
-                return cursor != null;
+        @Override
+        public boolean next(long nowMillis, Predicate<StoredRecord> action) {
+            Slice.Lines lines = holding(record -> !selection.includes(record, nowMillis) || action.test(record));
+            if (skipping != null) {
+                return call(() -> skipping.next(slices::selected, lines));
             }
+            cursor = call(() -> slices.selected(new Slice(table), selection, cursor, lines));
+            return cursor != null;
+        }
 
-            @Override
-            public void prefetchHashes(Runnable then) {
-                byte[] from = cursor;
-                prefetcher.run(() -> new Slice(table).hashes(selection.ranges(), from, (position, hash) -> {}), then);
+        @Override
+        public void prefetch(Runnable then) {
+            Selection scanned = skipping == null ? selection : skipping.selection();
+            byte[] from = skipping == null ? cursor : skipping.cursor();
+            if (Slice.isInKeyOrder(scanned)) {
+                slices.prefetch(scanned, from, then);
+            } else {
+                prefetcher.run(() -> new Slice(table).selected(scanned, from, Slice.Lines.IGNORED), then);
             }
+        }
 
-            @Override
-            public Walk copy() {
-                return walk(selection, cursor);
+        @Override
+        public boolean nextHashes(Hashes hashes) {
+            Slice slice = new Slice(table);
+            try {
+                cursor = slice.hashes(selection.ranges(), cursor, hashes);
+            } catch (IOException e) {
+                // The caller may try again, and a hash that it got twice would cancel itself out.
+                cursor = slice.reached();
+                throw failed.apply(e);
             }
-        };
+            return cursor != null;
+        }
+
+        @Override
+        public void prefetchHashes(Runnable then) {
+            byte[] from = cursor;
+            prefetcher.run(() -> new Slice(table).hashes(selection.ranges(), from, (position, hash) -> {}), then);
+        }
+
+        @Override
+        public Walk skippingDamage() {
+            return new TableWalk(
+                    selection, null, new SkippingScan(table, selection, (key, damage) -> skipped.accept(damage)));
+        }
+
+        @Override
+        public KeyRanges unreadable() {
+            return skipping == null ? KeyRanges.NONE : skipping.unreadable();
+        }
+
+        @Override
+        public Walk copy() {
+            return new TableWalk(selection, cursor, skipping == null ? null : skipping.copy());
+        }
     }
 
     @Override

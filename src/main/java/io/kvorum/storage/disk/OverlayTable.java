@@ -1,5 +1,6 @@
 package io.kvorum.storage.disk;
 
+import io.kvorum.port.DamagedTableException;
 import io.kvorum.port.DiskFullException;
 import io.kvorum.port.NotOpenedException;
 import io.kvorum.port.Table;
@@ -8,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
@@ -82,6 +84,9 @@ final class OverlayTable implements Table {
         } catch (DiskFullException | NotOpenedException e) {
             lastRefusal = e;
             return false;
+        } catch (DamagedTableException e) {
+            lastRefusal = table.compactionDamage().orElseThrow(() -> e);
+            return false;
         }
     }
 
@@ -123,6 +128,11 @@ final class OverlayTable implements Table {
     @Override
     public boolean isLagging() {
         return table.isLagging();
+    }
+
+    @Override
+    public Optional<DamagedTableException> compactionDamage() {
+        return table.compactionDamage();
     }
 
     @Override

@@ -97,8 +97,8 @@ final class PrefetchedSlices {
         }
     }
 
-    /** See {@link Slice#selected}. */
-    byte[] selected(Selection selection, byte[] cursor, Slice.Lines lines) throws IOException {
+    /** Calls {@link Slice#selected}, unless a reader has just done so. */
+    byte[] selected(Slice slice, Selection selection, byte[] cursor, Slice.Lines lines) throws IOException {
         for (Read read : reads) {
             if (read.isDone
                     && read.selection.equals(selection)
@@ -107,6 +107,6 @@ final class PrefetchedSlices {
                 return read.show(lines);
             }
         }
-        return new Slice(table).selected(selection, cursor, lines);
+        return slice.selected(selection, cursor, lines);
     }
 }

@@ -11,6 +11,7 @@ import io.kvorum.storage.table.Walk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -27,6 +28,10 @@ final class Slice {
     private final boolean fillsCache;
     private int rows;
     private long bytes;
+    /** Where the latest scan began. */
+    private byte[] firstRow;
+    /** The last row or deletion marker that the latest scan has passed; null if there is none. */
+    private byte[] lastRow;
 
     /** A visitor of record lines. */
     interface Lines {
@@ -35,6 +40,32 @@ final class Slice {
 
         /** Returns whether the scan should continue. */
         boolean visit(String key, byte[] line) throws IOException;
+
+        /** Called for a wanted record that is damaged. The scan continues unless this throws. */
+        default void unreadable(String key, DamagedTableException damage) throws DamagedTableException {
+            throw damage;
+        }
+
+        /** Returns a visitor that leaves damaged records out, and reports each with its key. */
+        default Lines skipping(BiConsumer<String, DamagedTableException> skipped) {
+            Lines readable = this;
+            return new Lines() {
+                @Override
+                public boolean visit(String key, byte[] line) throws IOException {
+                    try {
+                        return readable.visit(key, line);
+                    } catch (DamagedTableException e) {
+                        unreadable(key, e);
+                        return true;
+                    }
+                }
+
+                @Override
+                public void unreadable(String key, DamagedTableException damage) {
+                    skipped.accept(key, damage);
+                }
+            };
+        }
     }
 
     Slice(Table table) {
@@ -60,20 +91,30 @@ final class Slice {
         return rows < MAX_ROWS && bytes < MAX_BYTES;
     }
 
+    /** The cursor from which a failed scan continues without visiting a row twice. */
+    byte[] reached() {
+        return lastRow == null ? firstRow : Table.after(lastRow);
+    }
+
     /** Like {@link Table#scan}, but also stops when the slice is full. */
     byte[] rows(byte[] from, byte[] to, Table.RowVisitor visitor) throws IOException {
         rows += ROWS_PER_SEEK;
+        firstRow = from;
+        lastRow = null;
         return table.scan(from, to, new Table.RowVisitor() {
             @Override
             public boolean visit(byte[] row, byte[] value) throws IOException {
                 rows++;
                 bytes += row.length + value.length;
-                return visitor.visit(row, value) && hasRoom();
+                boolean wantsMore = visitor.visit(row, value);
+                lastRow = row;
+                return wantsMore && hasRoom();
             }
 
             @Override
             public boolean skipped(byte[] row) {
                 rows += MARKERS_PER_REPORT;
+                lastRow = row;
                 return hasRoom();
             }
 
@@ -92,7 +133,13 @@ final class Slice {
     private Table.RowVisitor showing(Predicate<String> wanted, Lines lines) {
         return (row, value) -> {
             String key = Rows.keyOf(row);
-            return !wanted.test(key) || lines.visit(key, Rows.isRecord(row) ? value : lookUp(row, key));
+            try {
+                return !wanted.test(key) || lines.visit(key, Rows.isRecord(row) ? value : lookUp(row, key));
+            } catch (DamagedTableException e) {
+                rows += ROWS_PER_SEEK;
+                lines.unreadable(key, e);
+                return true;
+            }
         };
     }
 

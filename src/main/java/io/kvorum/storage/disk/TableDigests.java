@@ -1,6 +1,7 @@
 package io.kvorum.storage.disk;
 
 import io.kvorum.port.Background;
+import io.kvorum.port.DamagedTableException;
 import io.kvorum.port.Table;
 import io.kvorum.ring.Buckets;
 import io.kvorum.ring.KeyHash;
@@ -41,10 +42,17 @@ final class TableDigests {
             divideAt(List.of());
         }
         if (!isComplete()) {
-            cursor = new Slice(table).rows(cursor, END, (row, hash) -> {
-                digests.toggle(Rows.positionOf(row), ByteBuffer.wrap(hash).getLong());
-                return true;
-            });
+            Slice slice = new Slice(table);
+            try {
+                cursor = slice.rows(cursor, END, (row, hash) -> {
+                    digests.toggle(Rows.positionOf(row), ByteBuffer.wrap(hash).getLong());
+                    return true;
+                });
+            } catch (DamagedTableException e) {
+                // Toggling a row again would take it out of its digest.
+                cursor = slice.reached();
+                throw e;
+            }
         }
         return isComplete() ? digests.of(buckets) : null;
     }

@@ -9,6 +9,7 @@ import io.kvorum.storage.metadata.Damage;
 import io.kvorum.storage.recovery.Recovery;
 import io.kvorum.storage.snapshot.LogCheck;
 import io.kvorum.storage.snapshot.PacedBackground;
+import io.kvorum.storage.space.TableGuard;
 import io.kvorum.storage.wal.SegmentWriter;
 import io.kvorum.storage.wal.Wal;
 import java.util.HashSet;
@@ -21,7 +22,7 @@ import java.util.function.Consumer;
 /**
  * Finds damaged files while a good copy exists. Each pass checks the small files, then the snapshot and the log, and
  * then the files of the disk engine's table. All but the table are rewritten from the running store. A damaged table is
- * only reported: its checksums keep reads correct, so the node can serve until the operator salvages it. Used on the
+ * only reported: its checksums keep reads correct, so the node can serve until it is salvaged. Used on the
  * store's thread.
  */
 public final class FileScrub {
@@ -46,6 +47,8 @@ public final class FileScrub {
 
     /** Null if the records are in memory. */
     private final DiskStore onDisk;
+    /** Null if the records are in memory. */
+    private final TableGuard table;
 
     private boolean isStarted;
 
@@ -60,7 +63,9 @@ public final class FileScrub {
             EngineState state,
             Wal wal,
             Snapshots snapshots,
-            Metadata metadata) {
+            Metadata metadata,
+            TableGuard table) {
+        this.table = table;
         this.ports = ports;
         this.settings = settings;
         this.listener = listener;
@@ -222,8 +227,12 @@ public final class FileScrub {
             if (isCancelled()) {
                 return;
             }
-            if (cause instanceof DamagedTableException) {
-                found(Damage.ofTable(onDisk.number(), cause.getMessage()));
+            if (cause instanceof DamagedTableException damaged) {
+                String message = Damage.ofTable(onDisk.number(), cause.getMessage());
+                found(message);
+                if (!damaged.isIoError()) {
+                    table.damage().report(message);
+                }
             } else {
                 isComplete = false;
                 tell("The scrub could not check all files: " + cause.getMessage());

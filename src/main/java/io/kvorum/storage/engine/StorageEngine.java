@@ -68,7 +68,7 @@ public final class StorageEngine {
         this.store = recovered.store();
         SegmentWriter writer = recovered.writer();
         this.table = store instanceof DiskStore onDisk
-                ? new TableGuard(onDisk, ports, settings.diskReserveBytes(), this::fail)
+                ? new TableGuard(onDisk, ports, settings.diskReserveBytes(), listener, this::fail)
                 : null;
         LongSupplier reserve = () -> settings.diskReserveBytes() + (table == null ? 0 : table.workingBytes());
         this.space =
@@ -81,7 +81,7 @@ public final class StorageEngine {
         this.metadata = new Metadata(ports, settings.build(), listener, recovered, state, wal, space, table);
         this.closing = new Closing(ports.disk(), ports.background(), writer);
         this.snapshots = new Snapshots(ports, settings, listener, recovered, state, wal, space);
-        this.scrub = new FileScrub(ports, settings, listener, recovered, state, wal, snapshots, metadata);
+        this.scrub = new FileScrub(ports, settings, listener, recovered, state, wal, snapshots, metadata, table);
         this.quotas = table == null
                 ? new QuotaKeeper(store, ports, settings.memory()::capacityFor, state::isOpen, () -> {})
                 : new QuotaKeeper(store, ports, counter -> table.capacityBytes(), state::isOpen, table::flush);
@@ -290,7 +290,7 @@ public final class StorageEngine {
             appender.dropPending();
             state.fail(cause);
             snapshots.stop(cause);
-            listener.fatal(cause);
+            listener.fatal(table == null ? cause : table.damage().explain(cause));
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.kvorum.storage.quota;
 
+import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Scheduler;
 import io.kvorum.storage.StoragePorts;
@@ -14,6 +15,8 @@ import java.util.function.ToLongFunction;
  * store only counts, and refuses nothing because of a quota. Used on the store's thread.
  */
 public final class QuotaKeeper {
+    private static final long RETRY_MILLIS = 10_000;
+
     private final Store store;
     private final Scheduler scheduler;
     private final Clock clock;
@@ -72,7 +75,14 @@ public final class QuotaKeeper {
         if (!isOpen.getAsBoolean()) {
             return;
         }
-        if (store.countSlice()) {
+        boolean hasMore;
+        try {
+            hasMore = store.countSlice();
+        } catch (KvorumException unreadable) {
+            scheduler.after(RETRY_MILLIS, this::countSoon);
+            return;
+        }
+        if (hasMore) {
             countSoon();
         } else {
             isCounting = false;

@@ -1,6 +1,7 @@
 package io.kvorum.storage.snapshot;
 
 import io.kvorum.port.Background;
+import io.kvorum.port.DamagedTableException;
 import io.kvorum.port.Disk;
 import io.kvorum.port.Disk.DiskFile;
 import io.kvorum.port.DiskFullException;
@@ -8,7 +9,6 @@ import io.kvorum.port.NotOpenedException;
 import io.kvorum.storage.StoragePorts;
 import io.kvorum.storage.StorageSettings;
 import io.kvorum.storage.disk.DiskStore;
-import io.kvorum.storage.metadata.DamageMark;
 import io.kvorum.storage.table.Packed;
 import io.kvorum.storage.table.Store;
 import io.kvorum.storage.wal.Wal;
@@ -89,7 +89,7 @@ public final class SnapshotRun {
         try {
             onDisk.markCheckpoint(firstSegment);
         } catch (IOException e) {
-            notFlushed(onDisk, e);
+            notFlushed(e);
             return;
         }
         readers.run(
@@ -98,16 +98,18 @@ public final class SnapshotRun {
                     return null;
                 },
                 flushed -> createFile(),
-                cause -> notFlushed(onDisk, cause));
+                this::notFlushed);
     }
 
     /**
-     * Handles a failed flush. Only a lack of disk space or file descriptors is transient; anything else counts as a
-     * failed fsync.
+     * Handles a failed flush. A lack of disk space or file descriptors is transient, and the table's next batch deals with
+     * damage. Anything else counts as a failed fsync.
      */
-    private void notFlushed(DiskStore onDisk, Throwable cause) {
-        if (!(cause instanceof DiskFullException || cause instanceof NotOpenedException)) {
-            wal.fail(DamageMark.noting(cause, onDisk.number(), disk, background));
+    private void notFlushed(Throwable cause) {
+        if (!(cause instanceof DiskFullException
+                || cause instanceof NotOpenedException
+                || cause instanceof DamagedTableException)) {
+            wal.fail(cause);
         }
         failed(cause);
     }

@@ -5,6 +5,8 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.port.DamagedTableException;
 import io.kvorum.port.Table;
 import io.kvorum.port.TableUsage;
+import io.kvorum.storage.BadBlock;
+import io.kvorum.storage.StorageListener;
 import io.kvorum.storage.StoragePorts;
 import io.kvorum.storage.disk.DiskStore;
 import io.kvorum.storage.disk.Scrub;
@@ -33,6 +35,7 @@ public final class TableGuard {
     private final DiskStore store;
     private final StoragePorts ports;
     private final Consumer<Throwable> fatal;
+    private final TableDamage damage;
     private final long diskReserveBytes;
     private final FullCompactions compactions = new FullCompactions();
     private boolean upgradeBegun;
@@ -49,9 +52,15 @@ public final class TableGuard {
     /**
      * Creates a guard that does nothing until {@link #start}.
      *
-     * @param fatal called when the table can no longer be trusted
+     * @param fatal called after an I/O error. Damage only fails the calls that meet it
      */
-    public TableGuard(DiskStore store, StoragePorts ports, long diskReserveBytes, Consumer<Throwable> fatal) {
+    public TableGuard(
+            DiskStore store,
+            StoragePorts ports,
+            long diskReserveBytes,
+            StorageListener listener,
+            Consumer<Throwable> fatal) {
+        this.damage = new TableDamage(store.number(), ports, listener);
         this.diskReserveBytes = diskReserveBytes;
         this.store = store;
         this.ports = ports;
@@ -59,13 +68,20 @@ public final class TableGuard {
     }
 
     public void start() {
+        store.onSkipped(damage::met);
         store.onFailure(cause -> {
             fail(cause);
-            return new KvorumException(FailureCode.NOT_READY, "The node's disk failed, and the node is stopping");
+            return cause instanceof DamagedTableException
+                    ? BadBlock.failure()
+                    : new KvorumException(FailureCode.NOT_READY, "The node's disk failed, and the node is stopping");
         });
         later(RETRY_MILLIS, this::retry);
         sample();
         scrubLater();
+    }
+
+    public TableDamage damage() {
+        return damage;
     }
 
     public void stop() {
@@ -81,9 +97,13 @@ public final class TableGuard {
      * Checks that the table can take a record. Call this before appending to the log, because afterwards the table must
      * take the record.
      *
-     * @throws KvorumException DISK_FULL or OVERLOADED
+     * @throws KvorumException DISK_FULL, OVERLOADED, or a {@link BadBlock} if one has stopped compaction for too long
      */
     public void requireRoom() {
+        if (store.table().compactionDamage().isPresent()
+                && (store.isFull() || store.table().isBehind())) {
+            throw BadBlock.failure();
+        }
         store.requireRoom();
         if (store.table().isBehind()) {
             throw new KvorumException(
@@ -171,13 +191,14 @@ public final class TableGuard {
 
     private void retry() {
         try {
-            if (store.retry()) {
+            store.table().compactionDamage().ifPresent(damage::met);
+            if (store.retry() && store.table().compactionDamage().isEmpty()) {
                 compactIfShrunk();
             }
             store.table().expectCompaction(compactions.isExpected() && !store.isFull());
             later(RETRY_MILLIS, this::retry);
         } catch (IOException e) {
-            fail(e);
+            stopNode(e);
         }
     }
 
@@ -208,7 +229,7 @@ public final class TableGuard {
         onReader(work, then, () -> later(COMPACTION_RETRY_MILLIS, () -> compacting = false));
     }
 
-    /** Runs work on a reader thread. Damage stops the node, and any other failure runs {@code failed}. */
+    /** Runs work on a reader thread. Damage is reported, and any other failure runs {@code failed}. */
     private void onReader(TableWork work, TableWork then, Runnable failed) {
         ports.readers()
                 .run(
@@ -252,7 +273,16 @@ public final class TableGuard {
         }
     }
 
+    /** Handles a failed call. After damage, only the background work that made the call ends, since it cannot get past the block. */
     private void fail(Throwable cause) {
+        if (cause instanceof DamagedTableException damaged) {
+            damage.met(damaged);
+        } else {
+            stopNode(cause);
+        }
+    }
+
+    private void stopNode(Throwable cause) {
         stop();
         fatal.accept(DamageMark.noting(cause, store.number(), ports.disk(), ports.background()));
     }

@@ -1,5 +1,6 @@
 package io.kvorum.storage.table;
 
+import io.kvorum.ring.KeyRanges;
 import java.util.function.Predicate;
 
 /**
@@ -36,6 +37,19 @@ public interface Walk {
     /** Prefetches for {@link #nextHashes}. */
     default void prefetchHashes(Runnable then) {
         then.run();
+    }
+
+    /**
+     * Returns this scan, which must not have begun, as one whose {@link #next} leaves damaged records out instead of
+     * failing. After damage it may visit records twice, and in another order.
+     */
+    default Walk skippingDamage() {
+        return this;
+    }
+
+    /** Ranges that contain all keys that {@link #skippingDamage} has left out. Complete only after the last slice. */
+    default KeyRanges unreadable() {
+        return KeyRanges.NONE;
     }
 
     /** Returns an independent scan that continues from the same position. */

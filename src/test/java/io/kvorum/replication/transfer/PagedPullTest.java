@@ -7,6 +7,7 @@ import io.kvorum.cluster.Member;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.replication.Scope;
+import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.RingMembers;
 import io.kvorum.testing.Versions;
 import io.kvorum.testing.VirtualTime;
@@ -25,7 +26,7 @@ class PagedPullTest {
     private Future<Void> merge = Future.succeededFuture();
     private int requests;
 
-    private Future<Void> pull() {
+    private Future<KeyRanges> pull() {
         TransferSource source = (member, request, cursor) -> {
             requests++;
             return answer;
@@ -55,7 +56,7 @@ class PagedPullTest {
     void overloaded_source_is_left_to_the_others_after_three_attempts() {
         answer = Future.failedFuture(overloaded);
 
-        Future<Void> pulled = pull();
+        Future<KeyRanges> pulled = pull();
         time.advance(60_000);
 
         assertThat(pulled.cause()).isSameAs(overloaded);
@@ -65,7 +66,7 @@ class PagedPullTest {
     @Test
     void pull_backs_off_for_as_long_as_this_node_is_overloaded() {
         merge = Future.failedFuture(overloaded);
-        Future<Void> pulled = pull();
+        Future<KeyRanges> pulled = pull();
         time.advance(60_000);
         assertThat(pulled.isComplete()).isFalse();
         assertThat(requests).isBetween(4, 40);

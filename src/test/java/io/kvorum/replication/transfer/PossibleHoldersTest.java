@@ -37,10 +37,10 @@ class PossibleHoldersTest {
         Topology topology = inZones("abcdef").join(node("g"), "zone1");
         PossibleHolders holders = new PossibleHolders("g", topology, PLACEMENT, 1);
 
-        ids("ab").forEach(id -> holders.gave(id, State.WHOLE));
+        ids("ab").forEach(id -> holders.gave(id, State.WHOLE, KeyRanges.NONE));
 
-        assertThat(holders.gave("d", State.WHOLE)).isNotEqualTo(KeyRanges.ALL);
-        assertThat(holders.gave("e", State.WHOLE)).isEqualTo(KeyRanges.ALL);
+        assertThat(holders.gave("d", State.WHOLE, KeyRanges.NONE)).isNotEqualTo(KeyRanges.ALL);
+        assertThat(holders.gave("e", State.WHOLE, KeyRanges.NONE)).isEqualTo(KeyRanges.ALL);
     }
 
     @Test
@@ -58,7 +58,7 @@ class PossibleHoldersTest {
             List<String> silent = new ArrayList<>(ids("abcdefgh"));
             Collections.shuffle(silent, random);
             while (!silent.isEmpty()) {
-                KeyRanges received = holders.gave(silent.remove(0), random.nextBoolean() ? State.WHOLE : State.GAINING);
+                KeyRanges received = holders.gave(silent.remove(0), random.nextBoolean() ? State.WHOLE : State.GAINING, KeyRanges.NONE);
                 for (Topology list : lists) {
                     Ring ring = PLACEMENT.ring(0, list.ringMembers());
                     KeyRanges unseen = KeyRanges.inAtLeast(
@@ -73,18 +73,18 @@ class PossibleHoldersTest {
     void another_newcomer_counts_as_a_source_unless_it_has_lost_data() {
         Topology topology = founded("abc").join(node("x")).join(node("y"));
         PossibleHolders holders = new PossibleHolders("x", topology, PLACEMENT, 1);
-        ids("ab").forEach(id -> holders.gave(id, State.WHOLE));
+        ids("ab").forEach(id -> holders.gave(id, State.WHOLE, KeyRanges.NONE));
 
-        assertThat(holders.gave("y", State.RECEIVING)).isNotEqualTo(KeyRanges.ALL);
-        assertThat(holders.gave("y", State.GAINING)).isEqualTo(KeyRanges.ALL);
+        assertThat(holders.gave("y", State.RECEIVING, KeyRanges.NONE)).isNotEqualTo(KeyRanges.ALL);
+        assertThat(holders.gave("y", State.GAINING, KeyRanges.NONE)).isEqualTo(KeyRanges.ALL);
     }
 
     @Test
     void a_range_is_received_once_all_its_holders_have_delivered_although_they_lost_data() {
         PossibleHolders holders = new PossibleHolders("a", founded("abcd"), PLACEMENT, 0);
         KeyRanges ofDead = PLACEMENT.rangesOf("d", founded("abcd").ringMembers());
-        holders.gave("b", State.RECEIVING);
+        holders.gave("b", State.RECEIVING, KeyRanges.NONE);
 
-        assertThat(holders.gave("c", State.WHOLE)).isEqualTo(KeyRanges.ALL.minus(ofDead));
+        assertThat(holders.gave("c", State.WHOLE, KeyRanges.NONE)).isEqualTo(KeyRanges.ALL.minus(ofDead));
     }
 }

@@ -9,6 +9,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.TableUsage;
 import io.kvorum.port.Tables;
+import io.kvorum.storage.BadBlock;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.FsyncPolicy;
 import io.kvorum.storage.Journal;
@@ -19,6 +20,7 @@ import io.kvorum.storage.snapshot.SnapshotWriter;
 import io.kvorum.storage.space.Ballast;
 import io.kvorum.storage.space.TableGuard;
 import io.kvorum.testing.FaultyDisk;
+import io.kvorum.testing.Versions;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.io.IOException;
@@ -326,7 +328,7 @@ class DiskEngineTest {
     }
 
     @Test
-    void a_node_stopped_by_corruption_restarts_only_if_the_table_passes_verification() {
+    void a_node_that_met_corruption_restarts_only_if_the_table_passes_verification() {
         StorageRig rig = startWithTenKeys(ON_DISK);
         rig.tables.latest().damage(DiskEngineTest::isRowOfK3);
         assertThatThrownBy(() -> rig.storedRecord("k3")).isInstanceOf(KvorumException.class);
@@ -386,13 +388,32 @@ class DiskEngineTest {
     }
 
     @Test
-    void a_damaged_row_stops_the_node_when_it_is_read() {
+    void a_damaged_row_fails_only_the_calls_that_need_it() {
         StorageRig rig = startWithTenKeys(ON_DISK);
         rig.tables.latest().damage(DiskEngineTest::isRowOfK3);
 
         assertThatThrownBy(() -> rig.storedRecord("k3")).isInstanceOf(KvorumException.class);
+        assertThatThrownBy(() -> rig.storedRecord("k3")).matches(BadBlock::isCauseOf);
 
-        assertThat(rig.fatal).hasMessageContainingAll(TABLE, "--salvage");
+        assertThat(rig.storedRecord("k4")).isNotNull();
+        rig.assertNoFatalError();
+        assertThat(rig.damageReports).singleElement().asString().contains(TABLE, "--salvage");
+    }
+
+    @Test
+    void damage_that_stops_compaction_is_reported_and_refuses_writes_only_once_the_table_is_behind() {
+        StorageRig rig = startWithTenKeys(ON_DISK);
+        rig.tables.latest().failCompaction();
+        rig.engine.appender().receive(Versions.first("early", "a", 1, "v"));
+        rig.clock.advanceMillis(TableGuard.RETRY_MILLIS);
+        rig.runUntilIdle();
+
+        rig.tables.latest().setBehind(true);
+
+        assertThatThrownBy(() -> rig.engine.appender().receive(Versions.first("late", "a", 1, "v")))
+                .matches(BadBlock::isCauseOf);
+        assertThat(rig.storedRecord("early")).isNotNull();
+        assertThat(rig.damageReports).hasSize(1);
     }
 
     @Test
@@ -406,7 +427,8 @@ class DiskEngineTest {
         rig.clock.advanceMillis(TableGuard.LONGEST_SCRUB_PAUSE_MILLIS);
         rig.runUntilIdle();
 
-        assertThat(rig.fatal).hasMessageContaining("--salvage");
+        rig.assertNoFatalError();
+        assertThat(rig.damageReports).singleElement().asString().contains("--salvage");
     }
 
     @Test

@@ -167,7 +167,10 @@ final class ReservedKeyTransfer {
             return;
         }
         source.pulling = false;
-        source.given = source.given.plus(pull.keys());
+        source.given = source.given.plus(pull.keys().minus(page.unreadable()));
+        if (!page.unreadable().isEmpty()) {
+            source.trouble = pull.from().id() + " cannot read some keys because its data files are corrupt";
+        }
         counted = false;
         whenGiven.run();
     }
