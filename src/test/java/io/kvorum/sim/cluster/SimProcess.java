@@ -41,6 +41,7 @@ import io.kvorum.sim.runtime.SimStoreThread;
 import io.kvorum.storage.StoragePorts;
 import io.kvorum.storage.StorageSettings;
 import io.kvorum.testing.NodeStatuses;
+import io.kvorum.testing.SimTable;
 import io.kvorum.testing.SimTables;
 import io.kvorum.version.ConflictPolicy;
 import io.vertx.core.Future;
@@ -317,6 +318,11 @@ public final class SimProcess {
     /** Makes the compaction of the disk engine's table lag, or catch up. */
     public void setLagging(boolean lagging) {
         tables.latest().setLagging(lagging);
+    }
+
+    /** Returns the disk engine's table; null if this process has opened none. */
+    public SimTable table() {
+        return tables.latest();
     }
 
     public StorageService storage() {
