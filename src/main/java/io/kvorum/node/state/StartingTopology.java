@@ -27,6 +27,29 @@ final class StartingTopology {
     private StartingTopology() {}
 
     /**
+     * Makes a new node of one that has only ever run alone, and now has seeds. Its cluster of one would otherwise compete with theirs: it
+     * would be refused as another cluster, or admit their members anew, who would then doubt their own files. Call this only for a
+     * directory without records.
+     */
+    static void forgetClusterOfOne(StateDirectory directory, KvorumConfig config) throws IOException {
+        ClusterConfig cluster = config.cluster();
+        boolean hasSeeds = cluster.join() != null || !cluster.peers().isEmpty();
+        Topology stored = directory.peek(StateFile.TOPOLOGY).orElse(Topology.NONE);
+        if (hasSeeds && stored.hasAlwaysHadOnly(config.node().id())) {
+            LOG.info("This node has only run alone and holds no keys, so it starts as a new node");
+            // The member list goes last, so that a start after a crash comes here again.
+            for (StateFile<?> file : List.of(
+                    StateFile.VOTER,
+                    StateFile.CLEANUP_REPORTS,
+                    StateFile.PLACEMENT,
+                    StateFile.SETTLED,
+                    StateFile.TOPOLOGY)) {
+                directory.deleteDurably(file);
+            }
+        }
+    }
+
+    /**
      * Reads the member list.
      *
      * @param address this node's advertised address

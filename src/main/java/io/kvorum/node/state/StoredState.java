@@ -61,6 +61,9 @@ public record StoredState(
             StorageService recovered)
             throws IOException {
         KvorumConfig config = conflicts.config();
+        if (recovered.isEmpty()) {
+            StartingTopology.forgetClusterOfOne(directory, config);
+        }
         return new StoredState(
                 directory,
                 conflicts,

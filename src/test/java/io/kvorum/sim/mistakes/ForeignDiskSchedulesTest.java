@@ -155,8 +155,9 @@ class ForeignDiskSchedulesTest {
     @Test
     void disk_of_a_single_node_is_refused_and_stays_apart_without_seeds() {
         site.bootstrap().verify();
-        other.reboot(3, "cluster.peers");
+        other.reboot(3, "cluster.peers", "quorum.n=1", "quorum.w=1", "quorum.r=1");
         other.advance(2_000);
+        other.application.createKeys();
         other.crash(3);
         mountForeignDisk();
 
@@ -170,6 +171,30 @@ class ForeignDiskSchedulesTest {
         site.crash(3);
         site.damage(3, "cluster.json", FileDamage.DELETED, new Random(1));
         assertThat(site.rebootExpectingRefusal(3)).contains("different cluster");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,false", "false,false", "true,true", "false,true"})
+    void empty_node_that_once_ran_alone_is_new_once_it_has_seeds(boolean ranElsewhere, boolean joins) {
+        site.bootstrap().verify();
+        Optional<String> id = ClusterId.of(site.topology(1));
+        site.crash(1, 2, 3);
+        site.node(3).wipe();
+        site.reboot(3, "cluster.peers", "http.advertised=" + (ranElsewhere ? "elsewhere:7000" : site.address(3)));
+        site.advance(2_000);
+        site.crash(3);
+        site.reboot(1);
+        site.reboot(2);
+        site.advance(5_000);
+
+        try (LoggedLines lines = LoggedLines.of("io.kvorum")) {
+            site.configure(3, joins ? "cluster.join=" + site.address(1) : "cluster.peers=" + site.peersOf(3));
+            site.start(3);
+            site.verify();
+            assertThat(lines.all()).noneMatch(line -> line.contains("may be out of date"));
+        }
+        assertThat(ClusterId.of(site.topology(3))).isEqualTo(id);
+        assertThat(List.of(1, 2)).noneMatch(site::hasLostData);
     }
 
     @Test

@@ -107,9 +107,10 @@ class WrongAddressSchedulesTest {
     }
 
     @Test
-    void standalone_node_cannot_replace_a_crashed_member_with_the_same_id() {
-        other.reboot(3, "cluster.peers");
+    void standalone_node_with_keys_cannot_replace_a_crashed_member_with_the_same_id() {
+        other.reboot(3, "cluster.peers", "quorum.n=1", "quorum.w=1", "quorum.r=1");
         site.advance(2_000);
+        other.application.createKeys();
         site.crash(3);
 
         assertThat(other.rebootExpectingRefusal(3, "cluster.join=" + site.address(1)))
