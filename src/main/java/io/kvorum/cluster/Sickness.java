@@ -8,7 +8,9 @@ public enum Sickness {
     DISK_HUNG("cannot complete writes because its disk is not responding. Check the device"),
     DISK_FULL("is rejecting writes because its disk is full. Free up disk space or delete keys"),
     MEMORY_FULL("is rejecting writes because its memory is full. Give it more memory or delete keys"),
-    DISK_SLOW("has a very slow disk. Check the device, and look for other processes that are using it");
+    DISK_SLOW("has a very slow disk. Check the device, and look for other processes that are using it"),
+    DIRECTORY_REPLACED(
+            "is rejecting writes because its data directory was replaced, moved or deleted. Its log says what to do");
 
     /**
      * The header on every response while clients should prefer another node. Its value can also be {@code starting} or
@@ -50,6 +52,6 @@ public enum Sickness {
 
     /** Whether the node, as a replica, cannot acknowledge new values. */
     public boolean blocksWrites() {
-        return this == DISK_HUNG || this == DISK_FULL || this == MEMORY_FULL;
+        return this == DISK_HUNG || this == DISK_FULL || this == MEMORY_FULL || this == DIRECTORY_REPLACED;
     }
 }

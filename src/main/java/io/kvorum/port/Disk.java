@@ -48,9 +48,27 @@ public interface Disk {
     /** Bytes that can still be written before the disk is full. */
     long usableBytes() throws IOException;
 
-    /** Whether another directory has taken this one's place. Its files cannot be opened for writing, renamed or deleted. */
+    /**
+     * Whether the directory's path now leads to another directory, or to none. Reads by name then see that other directory, but its files
+     * cannot be opened for writing, renamed or deleted. Callable from any thread.
+     */
     default boolean isReplaced() {
         return false;
+    }
+
+    default void requireNotReplaced() throws DirectoryReplacedException {
+        if (isReplaced()) {
+            throw new DirectoryReplacedException();
+        }
+    }
+
+    /**
+     * Locks the directory that has taken this one's place, until this disk is closed. Call this at most once.
+     *
+     * @throws IOException if there is none, or if another process has used it last. Nothing was changed then
+     */
+    default Disk openReplacement() throws IOException {
+        throw new IOException("No other directory is in its place");
     }
 
     /** A file open for writing. Used by one thread at a time. */

@@ -22,9 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -67,10 +65,10 @@ public final class FileDisk implements Disk, AutoCloseable {
     /** Null on Windows. Kept open, because running out of descriptors would otherwise count as a failed sync. */
     private final FileChannel directoryChannel;
 
-    /** The inodes of the two channels, which cannot be reused while those are open. Null on Windows. */
-    private final Object lockKey;
+    private final DirectoryIdentity identity;
 
-    private final Object directoryKey;
+    /** See {@link #openReplacement}; null until then. */
+    private volatile FileDisk replacement;
 
     private final DiskErrors errors = new DiskErrors();
     private volatile Function<Path, UringFile> overwriting = path -> null;
@@ -81,13 +79,8 @@ public final class FileDisk implements Disk, AutoCloseable {
         // Finding the store reads the mount table, so do it once. Querying the store is cheap.
         this.store = storeOrNull(directory);
         this.lockChannel = lockChannel;
-        this.lockKey = fileKey(directory.resolve(LOCK));
-        this.directoryKey = fileKey(directory);
+        this.identity = new DirectoryIdentity(directory);
         this.directoryChannel = Directories.open(directory);
-    }
-
-    private static Object fileKey(Path path) throws IOException {
-        return Files.readAttributes(path, BasicFileAttributes.class).fileKey();
     }
 
     /**
@@ -251,24 +244,23 @@ public final class FileDisk implements Disk, AutoCloseable {
         }
     }
 
-    /** The lock file also reveals a directory that was emptied and filled from a copy. Merely deleting it replaces nothing. */
     @Override
     public boolean isReplaced() {
-        try {
-            return exists(LOCK)
-                    ? !Objects.equals(lockKey, fileKey(path(LOCK)))
-                    : !Objects.equals(directoryKey, fileKey(directory));
-        } catch (IOException unreachable) {
-            // Any change to the directory fails too, and reports the cause.
-            return false;
-        }
+        return identity.isReplaced();
     }
 
-    private void requireNotReplaced() throws NotOpenedException {
-        if (isReplaced()) {
-            throw new NotOpenedException(
-                    "The data directory " + directory + " was replaced while the node was running", null);
+    @Override
+    public Disk openReplacement() throws IOException {
+        Path real = directory.toRealPath();
+        if (real.equals(directory)) {
+            // This disk's claim is on the same path, and passes to the replacement.
+            HELD_HERE.remove(directory);
         }
+        if (exists(LOCK) && size(LOCK) > 0 && lastHolder(real) != ProcessHandle.current().pid()) {
+            throw new IOException("Another process has used the directory in its place");
+        }
+        replacement = open(real);
+        return replacement;
     }
 
     @Override
@@ -359,6 +351,9 @@ public final class FileDisk implements Disk, AutoCloseable {
                 lockChannel.close();
                 if (directoryChannel != null) {
                     directoryChannel.close();
+                }
+                if (replacement != null) {
+                    replacement.close();
                 }
             } finally {
                 HELD_HERE.remove(directory);

@@ -204,11 +204,15 @@ final class StorageMutants {
                             "owner.committed(batch, written);",
                             "owner.committed(batch, written); if (stale >= 0) onFreeSpace.accept(stale); stale = -1;")
                     .caughtByTest("storage.wal.OverwriteTest", "the disk must fill between two batches"),
+            Mutant.of("ack-into-a-replaced-log", "A batch goes into the open log of a directory that is gone.")
+                    .in(WRITER, "disk.requireNotReplaced();", "")
+                    .caughtByTest(
+                            "sim.mistakes.MovedDirectorySchedulesTest", "other replicas hide the loss of one log"),
             Mutant.of("actor-kept-after-a-full-disk", "After a batch was dropped its dots are counted on from.")
                     .in(
                             ENGINE,
-                            "            minter.renewActor();\n            space.full();",
-                            "            space.full();")
+                            "            minter.renewActor();\n            if (cause",
+                            "            if (cause")
                     .caughtByTest(
                             "storage.engine.DiskTroubleTest",
                             "a later write through the same node hides what it drops"));

@@ -74,6 +74,9 @@ public final class FaultyDisk implements Disk {
     /** The number of the operation at which the power fails, or -1 for never. */
     private int powerLossAt = -1;
 
+    /** The directory that has taken this one's place, or null. */
+    private FaultyDisk replacement;
+
     private boolean isPoweredOff;
     private boolean overwritable;
     /** Runs asynchronous overwrites. It is null until they are enabled. */
@@ -220,6 +223,21 @@ public final class FaultyDisk implements Disk {
         refusesOverwrite = refuses;
     }
 
+    /** Puts another directory in this one's place. Files that are open stay with this one. */
+    public void replaceBy(FaultyDisk other) {
+        replacement = other;
+    }
+
+    @Override
+    public boolean isReplaced() {
+        return replacement != null;
+    }
+
+    @Override
+    public Disk openReplacement() {
+        return replacement;
+    }
+
     /** Limits the total size of all files. */
     public void setCapacity(long bytes) {
         capacity = bytes;
@@ -363,7 +381,7 @@ public final class FaultyDisk implements Disk {
     @Override
     public boolean exists(String name) {
         requirePower();
-        return names.containsKey(name);
+        return isReplaced() ? replacement.exists(name) : names.containsKey(name);
     }
 
     @Override
@@ -373,6 +391,9 @@ public final class FaultyDisk implements Disk {
 
     @Override
     public InputStream read(String name) throws IOException {
+        if (isReplaced()) {
+            return replacement.read(name);
+        }
         InputStream content = new ByteArrayInputStream(inode(name).cached.copy());
         return failingReads.test(name) ? new BadSectorStream(content) : content;
     }
@@ -380,6 +401,7 @@ public final class FaultyDisk implements Disk {
     @Override
     public DiskFile open(String name) throws IOException {
         requirePower();
+        requireNotReplaced();
         if (failingOpens.test(name)) {
             throw new NotOpenedException(name + ": Too many open files", null);
         }
@@ -395,6 +417,7 @@ public final class FaultyDisk implements Disk {
 
     @Override
     public void rename(String from, String to) throws IOException {
+        requireNotReplaced();
         Inode moved = inode(from);
         allocateDirectoryEntry();
         changeDirectory("rename " + from, names -> {
@@ -406,6 +429,7 @@ public final class FaultyDisk implements Disk {
     @Override
     public void delete(String name) throws IOException {
         requirePower();
+        requireNotReplaced();
         if (failingDeletes.test(name)) {
             throw new IOException("Operation not permitted");
         }

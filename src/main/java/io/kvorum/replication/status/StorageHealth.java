@@ -62,6 +62,9 @@ public final class StorageHealth {
 
     /** The confirmed sickness; null while the store is healthy, or only suspected of being sick. */
     public Sickness confirmed() {
+        if (last.directoryReplaced()) {
+            return Sickness.DIRECTORY_REPLACED;
+        }
         if (stalledMillis >= HUNG_MILLIS) {
             return Sickness.DISK_HUNG;
         }

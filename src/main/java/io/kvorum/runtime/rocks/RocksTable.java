@@ -2,21 +2,25 @@ package io.kvorum.runtime.rocks;
 
 import io.kvorum.failure.Invariant;
 import io.kvorum.port.DamagedTableException;
+import io.kvorum.port.DirectoryReplacedException;
 import io.kvorum.port.DiskFullException;
 import io.kvorum.port.NotOpenedException;
 import io.kvorum.port.Table;
 import io.kvorum.port.TableUsage;
+import io.kvorum.runtime.DirectoryIdentity;
 import io.kvorum.runtime.DiskErrors;
 import io.vertx.core.Context;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -60,7 +64,14 @@ final class RocksTable implements Table {
 
     private static final DiskErrors ERRORS = new DiskErrors();
 
+    /** How many instances this process has left open at each path, see {@link #abandon}. */
+    private static final Map<Path, Integer> ABANDONED = new ConcurrentHashMap<>();
+
     private final Path directory;
+
+    /** RocksDB creates and deletes files by path, so it must do neither while that path leads into another data directory. */
+    private final DirectoryIdentity dataDirectory;
+
     private final RocksOptions options;
     private final long heapCacheBytes;
     private volatile RocksDB db;
@@ -91,13 +102,14 @@ final class RocksTable implements Table {
         heapCacheBytes = Math.min(
                 budgetBytes / CACHE_PART_OF_BUDGET, Runtime.getRuntime().maxMemory() / CACHE_PART_OF_HEAP);
         this.directory = directory;
+        this.dataDirectory = new DirectoryIdentity(directory.toAbsolutePath().getParent());
         long volumeBytes = directory.toFile().getTotalSpace();
         options = new RocksOptions(budgetBytes, volumeBytes > 0 ? volumeBytes : Long.MAX_VALUE, create);
         writable = create;
         unflushed = new RocksUnflushed(options, heapCacheBytes);
         try {
             db = create
-                    ? RocksDB.open(options.database, directory.toString())
+                    ? RocksDB.open(options.database, pathToOpen())
                     : RocksDB.openReadOnly(options.database, directory.toString());
         } catch (RocksDBException e) {
             writer.close();
@@ -115,7 +127,7 @@ final class RocksTable implements Table {
         try {
             if (!writable && !closed) {
                 RocksDB readOnly = db;
-                db = RocksDB.open(options.database, directory.toString());
+                db = RocksDB.open(options.database, pathToOpen());
                 writable = true;
                 readOnly.close();
             }
@@ -127,7 +139,14 @@ final class RocksTable implements Table {
         sample();
     }
 
-    private void requireOpeningRoom() throws DiskFullException {
+    private void requireOwnDirectory() throws DirectoryReplacedException {
+        if (dataDirectory.isReplaced()) {
+            throw new DirectoryReplacedException();
+        }
+    }
+
+    private void requireOpeningRoom() throws IOException {
+        requireOwnDirectory();
         File folder = directory.toFile();
         if (folder.getTotalSpace() > 0 && folder.getUsableSpace() < OPENING_BYTES) {
             throw noRoom(null);
@@ -158,7 +177,7 @@ final class RocksTable implements Table {
             closed = true;
             db.close();
             options.database.setCreateIfMissing(false).setErrorIfExists(false);
-            db = awaitingDescriptors(() -> RocksDB.open(options.database, directory.toString()));
+            db = awaitingDescriptors(() -> RocksDB.open(options.database, pathToOpen()));
             // One batch, so that no flush can separate a record from its index rows.
             db.write(options.unlogged, rows);
             closed = false;
@@ -352,6 +371,7 @@ final class RocksTable implements Table {
 
     @Override
     public void flush() throws IOException {
+        requireOwnDirectory();
         openForWrites();
         call(() -> {
             db.flush(options.waiting);
@@ -362,6 +382,7 @@ final class RocksTable implements Table {
 
     @Override
     public void compact() throws IOException {
+        requireOwnDirectory();
         openForWrites();
         call(() -> {
             db.compactRange(db.getDefaultColumnFamily(), null, null, options.allLevels);
@@ -395,7 +416,7 @@ final class RocksTable implements Table {
     private void updateCompactionPause() {
         try {
             call(() -> {
-                if (writable && compactionDamage == null) {
+                if (writable && compactionDamage == null && !dataDirectory.isReplaced()) {
                     compactionPause.update(db);
                 }
                 return null;
@@ -499,6 +520,20 @@ final class RocksTable implements Table {
                 buffers + property("block-cache-usage"));
     }
 
+    /**
+     * Stops the instance without closing it, so its memory stays in use until the process ends. Closing would write its manifest into the
+     * table that is now at its path, and delete that table's files.
+     */
+    private void abandon() {
+        db.cancelAllBackgroundWork(true);
+        ABANDONED.merge(directory, 1, Integer::sum);
+    }
+
+    /** RocksDB refuses a path that this process has not closed, but compares only its spelling. */
+    private String pathToOpen() {
+        return directory + "/.".repeat(ABANDONED.getOrDefault(directory, 0));
+    }
+
     /** Cancels compactions, waits for running calls and closes without flushing. Later calls fail. Call this only once. */
     void close() {
         closeRequested.countDown();
@@ -513,10 +548,14 @@ final class RocksTable implements Table {
         }
         closing.writeLock().lock();
         try {
+            if (!closed && writable && dataDirectory.isReplaced() && Files.exists(directory)) {
+                abandon();
+            } else {
+                db.close();
+                options.close();
+            }
             closed = true;
-            db.close();
             writer.close();
-            options.close();
         } finally {
             closing.writeLock().unlock();
         }

@@ -43,7 +43,8 @@ public final class Capacity {
             SpaceGuard space,
             TableGuard table,
             Snapshots snapshots,
-            QuotaKeeper quotas) {}
+            QuotaKeeper quotas,
+            DirectoryGuard directory) {}
 
     Capacity(StorageSettings settings, Store store, Wal wal, Guards guards) {
         this.settings = settings;
@@ -53,8 +54,12 @@ public final class Capacity {
         this.guards = guards;
     }
 
-    /** Throws DISK_FULL if the log has no space for a write, see {@link SpaceGuard#require(long, boolean)}. */
+    /**
+     * Throws DISK_FULL if the log has no space for a write, see {@link SpaceGuard#require(long, boolean)}, and NOT_READY if its
+     * directory is gone.
+     */
     void requireDiskSpace(BooleanSupplier addsValue) {
+        guards.directory().requireInPlace();
         guards.space().require(wal.pendingBytes(), addsValue);
     }
 
@@ -173,6 +178,7 @@ public final class Capacity {
                 wal.pendingMemory() > 0,
                 wal.resolvedSequence(),
                 guards.space().isFull(),
-                memory.claimedMemory() >= guards.memoryLimit().bytes());
+                memory.claimedMemory() >= guards.memoryLimit().bytes(),
+                guards.directory().isReplaced());
     }
 }

@@ -5,6 +5,7 @@ import io.kvorum.port.Disk;
 import io.kvorum.storage.metadata.CleanMarker;
 import io.kvorum.storage.metadata.Identity;
 import io.kvorum.storage.wal.SegmentWriter;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -17,14 +18,18 @@ final class Closing {
     private final Disk disk;
     private final Background background;
     private final SegmentWriter writer;
+    private final DirectoryCopy copy;
+    private final Consumer<String> notices;
     private final List<Consumer<Throwable>> waiting = new ArrayList<>();
     private boolean ended;
     private Throwable outcome;
 
-    Closing(Disk disk, Background background, SegmentWriter writer) {
+    Closing(Disk disk, Background background, SegmentWriter writer, DirectoryCopy copy, Consumer<String> notices) {
         this.disk = disk;
         this.background = background;
         this.writer = writer;
+        this.copy = copy;
+        this.notices = notices;
     }
 
     /**
@@ -45,23 +50,45 @@ final class Closing {
                 () -> {
                     writer.finish();
                     writer.close();
-                    identity.write(disk);
-                    marker.write(disk);
-                    return null;
+                    boolean isReplaced = disk.isReplaced();
+                    if (isReplaced) {
+                        copy.update(writer);
+                    } else {
+                        identity.write(disk);
+                        marker.write(disk);
+                    }
+                    return isReplaced;
                 },
-                closed -> end(null),
+                isInCopy -> end(isInCopy, null),
                 this::end);
     }
 
-    /** Closes the log after a fatal failure, without writing anything. */
+    /**
+     * Closes the log after a fatal failure, without writing to its directory. An I/O error may come from a move of that directory, and
+     * leaves the records fit for its copy.
+     */
     void closeAfterFailure(Throwable fatal) {
         background.run(
                 () -> {
                     writer.close();
-                    return null;
+                    boolean isSaved = fatal instanceof IOException && disk.isReplaced();
+                    if (isSaved) {
+                        copy.update(writer);
+                    }
+                    return isSaved;
                 },
-                closed -> end(fatal),
-                notClosed -> end(fatal));
+                isInCopy -> end(isInCopy, fatal),
+                notClosed -> {
+                    notices.accept("The files could not be closed. " + notClosed.getMessage());
+                    end(fatal);
+                });
+    }
+
+    private void end(boolean isInCopy, Throwable cause) {
+        if (isInCopy) {
+            notices.accept("Saved all records in the copy that has replaced the data directory");
+        }
+        end(cause);
     }
 
     private void end(Throwable cause) {

@@ -44,6 +44,7 @@ public final class FileScrub {
     private final Wal wal;
     private final Snapshots snapshots;
     private final Metadata metadata;
+    private final DirectoryGuard directory;
 
     /** Null if the records are in memory. */
     private final DiskStore onDisk;
@@ -64,6 +65,7 @@ public final class FileScrub {
             Wal wal,
             Snapshots snapshots,
             Metadata metadata,
+            DirectoryGuard directory,
             TableGuard table) {
         this.table = table;
         this.ports = ports;
@@ -75,6 +77,7 @@ public final class FileScrub {
         this.wal = wal;
         this.snapshots = snapshots;
         this.metadata = metadata;
+        this.directory = directory;
     }
 
     /** Schedules the passes. Call this once, before the node saves any file through the engine. */
@@ -241,10 +244,8 @@ public final class FileScrub {
 
         private void foundReplaced() {
             isComplete = false;
-            found(
-                    "The data directory was replaced while the node was running, so the scrub leaves it alone. Writes still"
-                            + " go to the former files. Stop the node now. Then put the former directory back, or delete"
-                            + " lives.json from the new one to start on it as on old files");
+            listener.scrubFoundDamage();
+            directory.foundReplaced();
             end();
         }
 

@@ -1,5 +1,6 @@
 package io.kvorum.storage.engine;
 
+import io.kvorum.port.Disk;
 import io.kvorum.storage.StorageListener;
 import io.kvorum.storage.StoragePorts;
 import io.kvorum.storage.metadata.Identity;
@@ -17,6 +18,7 @@ import io.kvorum.storage.wal.Wal;
 import io.kvorum.version.Build;
 import io.kvorum.version.Level;
 import io.kvorum.version.Record;
+import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -92,6 +94,11 @@ public final class Metadata {
     /** See {@link SmallFiles#repair}. Also works while the engine is closing. */
     void repair(Consumer<String> damaged, Runnable replaced, Consumer<Throwable> done) {
         files.repair(damaged, replaced, done);
+    }
+
+    /** See {@link SmallFiles#writeTo}. */
+    void writeFilesTo(Disk other) throws IOException {
+        files.writeTo(other);
     }
 
     PromiseFloor promiseFloor() {

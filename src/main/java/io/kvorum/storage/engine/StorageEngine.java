@@ -1,6 +1,6 @@
 package io.kvorum.storage.engine;
 
-import io.kvorum.port.DiskFullException;
+import io.kvorum.port.DirectoryReplacedException;
 import io.kvorum.storage.StorageListener;
 import io.kvorum.storage.StoragePorts;
 import io.kvorum.storage.StorageSettings;
@@ -20,6 +20,7 @@ import io.kvorum.version.Dot;
 import io.kvorum.version.HybridClock;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordDigest;
+import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -60,6 +61,7 @@ public final class StorageEngine {
     private final Capacity capacity;
     private final QuotaKeeper quotas;
     private final Metadata metadata;
+    private final DirectoryGuard directory;
     private final Closing closing;
 
     private StorageEngine(
@@ -79,9 +81,11 @@ public final class StorageEngine {
         hybridClock.observe(recovered.maxTimestamp());
         this.lists = new Lists(ports.scheduler());
         this.metadata = new Metadata(ports, settings.build(), listener, recovered, state, wal, space, table);
-        this.closing = new Closing(ports.disk(), ports.background(), writer);
+        this.directory = new DirectoryGuard(ports, state, listener::notice);
+        DirectoryCopy copy = new DirectoryCopy(ports, settings, store, metadata);
+        this.closing = new Closing(ports.disk(), ports.background(), writer, copy, listener::notice);
         this.snapshots = new Snapshots(ports, settings, listener, recovered, state, wal, space);
-        this.scrub = new FileScrub(ports, settings, listener, recovered, state, wal, snapshots, metadata, table);
+        this.scrub = new FileScrub(ports, settings, listener, recovered, state, wal, snapshots, metadata, directory, table);
         this.quotas = table == null
                 ? new QuotaKeeper(store, ports, settings.memory()::capacityFor, state::isOpen, () -> {})
                 : new QuotaKeeper(store, ports, counter -> table.capacityBytes(), state::isOpen, table::flush);
@@ -96,7 +100,7 @@ public final class StorageEngine {
                 memoryLimit,
                 new MemoryReserve(settings.memory().recordBytes(), store));
         this.capacity = new Capacity(
-                settings, store, wal, new Capacity.Guards(limits, memoryLimit, space, table, snapshots, quotas));
+                settings, store, wal, new Capacity.Guards(limits, memoryLimit, space, table, snapshots, quotas, directory));
         WriteParts parts = new WriteParts(state, store, minter, limits, capacity, metadata.promiseFloor());
         this.appender = new Appender(settings, wal, hybridClock, parts);
         this.acceptor = new DurableAcceptor(parts, appender);
@@ -244,9 +248,11 @@ public final class StorageEngine {
                 closeFiles();
             } else {
                 snapshots.begin(result -> scrub.beforeClosing(!result.skipped(), this::closeFiles), cause -> {
-                    listener.notice("The snapshot at shutdown failed. No data is lost, because the next start will"
-                            + " replay the write-ahead log. Cause: "
-                            + (cause.getMessage() == null ? cause : cause.getMessage()));
+                    if (!(cause instanceof DirectoryReplacedException)) {
+                        listener.notice("The snapshot at shutdown failed, so the next start will replay the"
+                                + " write-ahead log. Cause: "
+                                + (cause.getMessage() == null ? cause : cause.getMessage()));
+                    }
                     scrub.beforeClosing(false, this::closeFiles);
                 });
             }
@@ -276,13 +282,17 @@ public final class StorageEngine {
         }
 
         @Override
-        public void dropped(DiskFullException cause) {
+        public void dropped(IOException cause) {
             appender.dropPending();
             // Peers may hold the dots that were just dropped. Under the same actor, the next context written here would
             // cover those dots, and a merge would treat their values as overwritten.
             minter.renewActor();
-            space.full();
-            listener.notice(cause.getMessage() + ". The node will reject writes until space is freed");
+            if (cause instanceof DirectoryReplacedException) {
+                directory.foundReplaced();
+            } else {
+                space.full();
+                listener.notice(cause.getMessage() + ". The node will reject writes until space is freed");
+            }
         }
 
         @Override

@@ -12,8 +12,25 @@ import java.util.TreeMap;
 
 /** The contents of the small files, kept in memory so that a damaged file can be rewritten. Runs only in the background. */
 final class FileCopies {
-    /** The snapshot has a check of its own, and the markers are deleted or overwritten in place. */
-    private static final Set<String> EXCLUDED = Set.of("snapshot.json", CleanMarker.FILE, LossMark.FILE, SyncMark.FILE);
+    /**
+     * The files that a start may have written. The snapshot has a check of its own, the markers are deleted or overwritten in place, and
+     * any other name is the operator's.
+     */
+    private static final Set<String> ADOPTED = Set.of(
+            Identity.FILE,
+            PromiseFloor.FILE,
+            PurgeFiles.FILE,
+            "cleanup.json",
+            "cluster.json",
+            "levels.json",
+            "lives.json",
+            "placement.json",
+            "secured.json",
+            "secured-copy.json",
+            "settled.json",
+            "siblings.json",
+            "transfer.json",
+            "voters.json");
 
     private static final int MAX_BYTES = 1 << 20;
 
@@ -27,7 +44,7 @@ final class FileCopies {
     /** Reads the intact files that have no copy yet. From now on they must change only through {@link #replace}. */
     void adoptExisting() throws IOException {
         for (String name : disk.list()) {
-            if (name.endsWith(".json") && !EXCLUDED.contains(name)) {
+            if (ADOPTED.contains(name)) {
                 adopt(name);
             }
         }
@@ -40,11 +57,12 @@ final class FileCopies {
                 contents.putIfAbsent(name, content);
             }
         } catch (IOException e) {
-            // The start has just read the node's own files, so this one is somebody else's.
+            // The start has done without this file's content, and the other files still need their copies.
         }
     }
 
     void replace(String name, byte[] content) throws IOException {
+        disk.requireNotReplaced();
         // After a failure, the file may have either content.
         contents.remove(name);
         Durable.replace(disk, name, content);
@@ -52,11 +70,11 @@ final class FileCopies {
     }
 
     /** Rewrites each file that differs from its copy, after adding its name to the list. */
-    void repair(List<String> damaged) throws IOException {
+    void repair(Disk target, List<String> damaged) throws IOException {
         for (Map.Entry<String, byte[]> copy : contents.entrySet()) {
-            if (!disk.exists(copy.getKey()) || !holds(disk.read(copy.getKey()), copy.getValue())) {
+            if (!target.exists(copy.getKey()) || !holds(target.read(copy.getKey()), copy.getValue())) {
                 damaged.add(copy.getKey());
-                Durable.replace(disk, copy.getKey(), copy.getValue());
+                Durable.replace(target, copy.getKey(), copy.getValue());
             }
         }
     }

@@ -74,7 +74,7 @@ public final class SmallFiles {
             if (disk.isReplaced()) {
                 isReplaced.set(true);
             } else {
-                copies.repair(names);
+                copies.repair(disk, names);
             }
         };
         change("A state file", repair, failure -> {
@@ -85,6 +85,11 @@ public final class SmallFiles {
                 done.accept(failure);
             }
         });
+    }
+
+    /** Writes the files into another directory. Unlike the other methods, this one blocks, and runs only in the background. */
+    public void writeTo(Disk other) throws IOException {
+        copies.repair(other, new ArrayList<>());
     }
 
     /**

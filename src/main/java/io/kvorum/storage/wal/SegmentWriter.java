@@ -2,6 +2,7 @@ package io.kvorum.storage.wal;
 
 import io.kvorum.failure.Invariant;
 import io.kvorum.port.Clock;
+import io.kvorum.port.DirectoryReplacedException;
 import io.kvorum.port.Disk;
 import io.kvorum.port.Disk.DiskFile;
 import io.kvorum.port.Disk.Overwriting;
@@ -182,7 +183,8 @@ public final class SegmentWriter {
                 && settings.fsync() == FsyncPolicy.ALWAYS
                 && file.canOverwrite()
                 && maxBytes <= DiskFile.MAX_OVERWRITTEN
-                && offset + maxBytes <= Math.min(fileEnd, rotationOffset);
+                && offset + maxBytes <= Math.min(fileEnd, rotationOffset)
+                && !disk.isReplaced();
     }
 
     /**
@@ -252,6 +254,8 @@ public final class SegmentWriter {
     }
 
     private Written write(List<byte[]> lines) throws IOException {
+        // The open file would take the batch, but no start would read it.
+        disk.requireNotReplaced();
         if (offset >= rotationOffset) {
             tryRotate();
         }
@@ -379,6 +383,8 @@ public final class SegmentWriter {
     private void tryRotate() throws IOException {
         try {
             rotateIfNotEmpty();
+        } catch (DirectoryReplacedException e) {
+            throw e;
         } catch (NotOpenedException e) {
             rotationOffset = offset + settings.segmentBytes();
         }

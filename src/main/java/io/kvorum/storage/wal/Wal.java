@@ -4,6 +4,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.Invariant;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Background;
+import io.kvorum.port.DirectoryReplacedException;
 import io.kvorum.port.DiskFullException;
 import io.kvorum.port.NotOpenedException;
 import io.kvorum.port.Scheduler;
@@ -11,6 +12,7 @@ import io.kvorum.storage.FatalCause;
 import io.kvorum.storage.FsyncPolicy;
 import io.kvorum.storage.StorageSettings;
 import io.kvorum.version.Record;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -96,8 +98,8 @@ public final class Wal {
         /** The batch is durable, so its records become the current state. */
         void committed(Batch batch, SegmentWriter.Written written);
 
-        /** The disk was full, so all uncommitted appends were discarded without a trace. */
-        void dropped(DiskFullException cause);
+        /** The disk was full or the directory was replaced, so all uncommitted appends were discarded without a trace. */
+        void dropped(IOException cause);
 
         /** The disk cannot be trusted any more. */
         void failed(Throwable cause);
@@ -286,22 +288,20 @@ public final class Wal {
         runIdleTasks();
     }
 
-    /** Handles a failed write. The log survives a full disk, but no other error. */
+    /** Handles a failed write. The log survives a full disk and a replaced directory, but no other error. */
     private void onWriteFailed(Throwable cause) {
         if (cause instanceof DiskFullException full && !failed) {
-            dropAll(full);
+            dropAll(full, FailureCode.DISK_FULL, "The disk filled up during the write, so the write was rolled back");
+        } else if (cause instanceof DirectoryReplacedException replaced && !failed) {
+            dropAll(replaced, FailureCode.NOT_READY, replaced.getMessage());
         } else {
             fail(cause);
         }
     }
 
-    /**
-     * Drops all pending batches after a full disk. Later batches were computed on top of the failed one, so they must
-     * fail too.
-     */
-    private void dropAll(DiskFullException cause) {
-        KvorumException failure = new KvorumException(
-                FailureCode.DISK_FULL, "The disk filled up during the write, so the write was rolled back");
+    /** Drops all pending batches. Later batches were computed on top of the failed one, so they must fail too. */
+    private void dropAll(IOException cause, FailureCode code, String detail) {
+        KvorumException failure = new KvorumException(code, detail);
         List<Batch> batches = takePending(failure);
         owner.dropped(cause);
         flush();

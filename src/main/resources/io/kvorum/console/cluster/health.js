@@ -8,6 +8,7 @@ import { counted, list, nodeNames, percent } from '../ui/format.js';
 const SICK = new Map([
   ['isolated', 'is isolated'],
   ['disk-hung', 'has a hung disk'],
+  ['directory-replaced', 'has lost its data directory'],
   ['disk-slow', 'has a slow disk'],
   ['disk-full', 'has a full disk'],
   ['memory-full', 'has no memory left'],

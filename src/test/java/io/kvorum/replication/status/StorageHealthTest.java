@@ -12,7 +12,7 @@ class StorageHealthTest {
 
     private void pass(long millis, boolean pending) {
         for (long passed = 0; passed < millis; passed += StorageHealth.SAMPLE_MILLIS) {
-            health.sample(new WriteProgress(pending, settled, false, false));
+            health.sample(new WriteProgress(pending, settled, false, false, false));
         }
     }
 
@@ -60,7 +60,7 @@ class StorageHealthTest {
 
     @Test
     void a_moment_of_room_does_not_end_a_full_memory() {
-        health.sample(new WriteProgress(false, 0, false, true));
+        health.sample(new WriteProgress(false, 0, false, true, false));
         pass(1_000, false);
         assertThat(health.confirmed()).isEqualTo(Sickness.MEMORY_FULL);
         pass(1_000, false);

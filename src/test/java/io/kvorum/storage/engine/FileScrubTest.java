@@ -10,7 +10,9 @@ import io.kvorum.storage.StorageRig;
 import io.kvorum.storage.metadata.SealedJson;
 import io.kvorum.testing.FaultyDisk;
 import io.kvorum.testing.FileCorruption;
+import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -185,5 +187,22 @@ class FileScrubTest {
         assertThat(rig.notices).singleElement().asString().contains("table-1 is corrupt", "--salvage");
         assertThat(rig.value("owner")).isEqualTo("alice");
         rig.assertNoFatalError();
+    }
+
+    @Test
+    void an_operators_copy_of_a_state_file_may_be_deleted() throws IOException {
+        byte[] content = new SealedJson().put("epoch", 1).seal();
+        StorageRig rig = StorageRig.start(
+                FaultyDisk.withFiles(Map.of("cluster-before-upgrade.json", content, "settled.json", content)));
+        rig.engine.scrub().start();
+        rig.engine.metadata().replaceFile("cluster.json", content, saved -> {});
+        rig.runUntilIdle();
+        rig.disk.delete("cluster-before-upgrade.json");
+        rig.disk.delete("settled.json");
+
+        pass(rig);
+
+        assertThat(rig.disk.list()).contains("settled.json").doesNotContain("cluster-before-upgrade.json");
+        assertThat(rig.scrubErrors).isEqualTo(1);
     }
 }
