@@ -7,6 +7,8 @@
 4. Alternating reads and writes would thus take a round trip each. A backlog of them is sent as a
    pipeline: one batch, whose items the node runs in order. Rule 1 still applies, so its writes are
    all atomic, or there is only one.
+5. An add joins no pipeline, and overtakes the reads that wait for atomic writes. Otherwise the adds
+   to a counter that is also read would run one by one, and share none of a node's rounds.
 """
 
 import itertools
@@ -36,13 +38,20 @@ class _Kind(Enum):
 
 
 class _Queue:
-    def __init__(self, max_writes: int) -> None:
+    def __init__(self, max_writes: int, *, adds_overtake: bool) -> None:
+        self._adds_overtake = adds_overtake
         self.max_writes = max_writes
         # The requests at the head, each with whether its result counts as the queue's progress.
         self.running: dict[Request, bool] = {}
         self.running_kind = _Kind.READ
         # A read that passes failing writes keeps its place here, ahead of later writes.
         self.waiting: OrderedDict[Request, _Kind] = OrderedDict()
+        # The unfinished reads that adds may overtake. They precede all that wait, and each has
+        # the same flag as in `running`.
+        self.yielding_reads: dict[Request, bool] = {}
+        # Those of them that an earlier write in `running` still holds up, oldest first.
+        self.blocked_reads: OrderedDict[Request, None] = OrderedDict()
+        self._positions = itertools.count()
         self.failing_writes: set[Request] = set()
         self.served_at = -math.inf
         self._head: Deadline | None = None
@@ -57,20 +66,42 @@ class _Queue:
     def run(self, request: Request, *, is_progress: bool = True) -> None:
         _give_turn(request)
         self._head = request.deadline
+        request.position = next(self._positions)
         self.running[request] = is_progress
 
+    def is_empty(self) -> bool:
+        return not (self.running or self.waiting or self.yielding_reads)
+
     def advance(self) -> None:
+        self._unblock_reads()
         while self.waiting:
             request, kind = next(iter(self.waiting.items()))
-            if self.running and not self._has_room_for(kind):
+            follows_atomic = self.running and self.running_kind is _Kind.ATOMIC_WRITE
+            if kind is _Kind.READ and follows_atomic and self._adds_overtake:
+                request.position = next(self._positions)
+                self.yielding_reads[request] = False
+                self.blocked_reads[request] = None
+            elif self._may_run(request, kind):
+                self.running_kind = kind
+                # Reads that pass must not keep restarting the timeouts of writes that fail.
+                self.run(request, is_progress=not request.has_turn)
+            else:
                 return
-            self.running_kind = kind
-            # Reads that pass must not keep restarting the timeouts of writes that cannot succeed.
-            self.run(request, is_progress=not request.has_turn)
             del self.waiting[request]
 
+    def _unblock_reads(self) -> None:
+        while self.blocked_reads:
+            read = next(iter(self.blocked_reads))
+            if self.running and next(iter(self.running)).position < read.position:
+                return
+            self.yielding_reads[read] = not read.has_turn
+            _give_turn(read)
+            if not self.running:
+                self._head = read.deadline
+            del self.blocked_reads[read]
+
     def start_pipeline(self, send: Callable[[list[Request]], None]) -> None:
-        if self.running or len(self.waiting) < _MIN_PIPELINE_BACKLOG:
+        if self.running or self.yielding_reads or len(self.waiting) < _MIN_PIPELINE_BACKLOG:
             return
         if pipeline := self._select_pipeline():
             kinds = {self.waiting.pop(request) for request in pipeline}
@@ -101,7 +132,12 @@ class _Queue:
                 length = count
         return list(itertools.islice(self.waiting, length))
 
-    def _has_room_for(self, kind: _Kind) -> bool:
+    def _may_run(self, request: Request, kind: _Kind) -> bool:
+        assert request.operation
+        if self.yielding_reads and request.write and not request.operation.is_add:
+            return False
+        if not self.running:
+            return True
         if kind is not self.running_kind or kind is _Kind.PLAIN_WRITE:
             return False
         return kind is _Kind.READ or len(self.running) < self.max_writes
@@ -109,10 +145,15 @@ class _Queue:
 
 class KeyOrder:
     def __init__(
-        self, *, max_writes: int, send_pipeline: Callable[[list[Request]], None] | None
+        self,
+        *,
+        max_writes: int,
+        adds_overtake: bool,
+        send_pipeline: Callable[[list[Request]], None] | None,
     ) -> None:
         """`max_writes` is how many writes of one key may run at once."""
         self._max_writes = max_writes
+        self._adds_overtake = adds_overtake
         self._send_pipeline = send_pipeline
         self._queues: dict[str, _Queue] = {}
         # The reads of keys without a queue. Most meet no write, and so are spared its cost.
@@ -122,7 +163,8 @@ class KeyOrder:
         """Sets `has_turn` on the request, now or later. An urgent one overtakes reads."""
         operation = request.operation
         queue = self._queues.get(request.key)
-        if request.has_turn or (queue and request in queue.waiting):
+        is_queued = queue and (request in queue.waiting or request in queue.blocked_reads)
+        if request.has_turn or is_queued:
             return
         if not operation or (is_urgent and not request.write):
             request.has_turn = True
@@ -138,14 +180,14 @@ class KeyOrder:
             return
 
         queue = queue or self._create_queue(request.key)
-        if not queue.running and not queue.waiting:
+        if queue.is_empty():
             queue.running_kind = kind
             queue.run(request)
             return
         if is_urgent and queue.running_kind is not _Kind.PLAIN_WRITE:
             queue.run(request)
             return
-        request.may_pipeline = not is_urgent
+        request.may_pipeline = not is_urgent and not operation.is_add
         queue.waiting[request] = kind
         queue.advance()
         if queue.failing_writes and kind is _Kind.READ:
@@ -169,19 +211,22 @@ class KeyOrder:
             if not reads:
                 del self._lone_reads[request.key]
         if queue := self._queues.get(request.key):
-            if queue.running.pop(request, False) and request.was_served():
+            queue.blocked_reads.pop(request, None)
+            is_progress = queue.running.pop(request, False)
+            is_progress |= queue.yielding_reads.pop(request, False)
+            if is_progress and request.was_served():
                 queue.served_at = now()
             queue.waiting.pop(request, None)
             queue.failing_writes.discard(request)
-            if queue.waiting:
+            if queue.waiting or queue.blocked_reads:
                 if self._send_pipeline:
                     queue.start_pipeline(self._send_pipeline)
                 queue.advance()
-            if not queue.running:
+            if queue.is_empty():
                 del self._queues[request.key]
 
     def _create_queue(self, key: str) -> _Queue:
-        queue = self._queues[key] = _Queue(self._max_writes)
+        queue = self._queues[key] = _Queue(self._max_writes, adds_overtake=self._adds_overtake)
         for read in self._lone_reads.pop(key, ()):
             if not read.is_sent:
                 queue.run(read)
@@ -198,7 +243,7 @@ class KeyOrder:
             if read in queue.running:
                 queue.running[read] = False
         if not queue.failing_writes:
-            for waiter in queue.waiting:
+            for waiter in [*queue.blocked_reads, *queue.waiting]:
                 if not waiter.write:
                     _give_turn(waiter)
         queue.failing_writes.add(request)

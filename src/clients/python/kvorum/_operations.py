@@ -74,6 +74,10 @@ class Operation:
         """Whether it has no condition, and is neither an add nor a take."""
         return self.options.keys().isdisjoint(("ifMatch", "ifNoneMatch", "add", "take"))
 
+    @property
+    def is_add(self) -> bool:
+        return "add" in self.options
+
     @staticmethod
     def get(key: str, *, r: Quorum | None = None, linearizable: bool = False) -> Operation:
         if linearizable and r not in (None, "linearizable"):

@@ -27,6 +27,8 @@ from ._writes import REFUSED_ID_CODES, Write, packed
 class Request:
     """An operation on a key, or else a GET of the page of a list at `path`."""
 
+    # Its place among the requests of its key, which rises as they leave the waiting line.
+    position = 0
     may_pipeline = False
     # The requests of its key with which it is sent, in order. Their Call shares this list.
     pipeline: "list[Request] | None" = None

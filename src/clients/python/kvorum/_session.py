@@ -49,6 +49,7 @@ class Session:
         self._key_order = KeyOrder(
             # A busy counter leaves a connection to the other keys.
             max_writes=max(settings.connections, _DEFAULT_CONNECTIONS) - 1,
+            adds_overtake=settings.connections > 1,
             send_pipeline=self._batcher.add_pipeline if uses_pipelines else None,
         )
         self._in_flight: set[Ticket] = set()

@@ -121,15 +121,62 @@ def alternate(kv: AsyncKvorum, write: str) -> list["asyncio.Task[Any]"]:
     return [asyncio.create_task(call) for pair in pairs for call in pair]
 
 
-def test_a_backlog_of_adds_and_reads_travels_in_one_batch_in_order(mock: Mock) -> None:
+def test_adds_overtake_queued_reads_but_a_put_does_not(mock: Mock) -> None:
     async def main() -> None:
         async with AsyncKvorum(node.url, timeout=LONG) as kv:
-            await asyncio.gather(*alternate(kv, "add"))
+            calls = asyncio.gather(*alternate(kv, "add"), kv.put("k", 0))
+            await asyncio.to_thread(until, lambda: len(node.items) >= 5)
+            answered.set()
+            await calls
+
+    answered = threading.Event()
+    node = mock(lambda: answered.wait() and "ok", has_ids=False)
+    asyncio.run(main())
+    operations = [item["op"] for item in node.items]
+    assert operations[:10] == ["patch"] * 5 + ["get"] * 5 and operations[-1] == "put"
+
+
+def test_a_read_does_not_wait_for_the_add_that_overtook_it(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            earlier = asyncio.gather(kv.add("k"), kv.get("k"))
+            await asyncio.to_thread(until, lambda: node.items)
+            later = asyncio.create_task(kv.add("k"))
+            await earlier
+            has_read.set()
+            assert await later == 1
+
+    def answer_once_overtaken() -> str:
+        until(lambda: len(node.items) == 2)
+        return "ok"
+
+    has_read = threading.Event()
+    node = mock(answer_once_overtaken, lambda: has_read.wait() and "ok", "ok", has_ids=False)
+    asyncio.run(main())
+
+
+def test_reads_pass_a_backlog_of_adds_that_fail(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            calls = alternate(kv, "add")
+            await asyncio.gather(*calls[1::2])
+            node.script = ["ok"]
+            await asyncio.gather(*calls)
+
+    node = mock("ok", "store")
+    node.refuses = "patch"
+    asyncio.run(main())
+
+
+def test_a_backlog_of_takes_and_reads_travels_in_one_batch_in_order(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            await asyncio.gather(*alternate(kv, "take"))
 
     node = mock()
     asyncio.run(main())
     batches = [[item["op"] for item in items] for _, items in node.batches]
-    assert ["get"] + ["patch", "get"] * 4 in batches
+    assert ["delete", "get"] * 4 in batches
 
 
 def test_a_pipeline_has_one_put_and_repeats_the_read_if_its_id_is_replaced(mock: Mock) -> None:
@@ -161,29 +208,29 @@ def test_a_read_that_fails_leaves_its_pipeline(mock: Mock) -> None:
 def test_reads_leave_a_pipeline_whose_writes_fail(mock: Mock) -> None:
     async def main() -> None:
         async with AsyncKvorum(node.url, timeout=LONG) as kv:
-            calls = alternate(kv, "add")
+            calls = alternate(kv, "take")
             await asyncio.gather(*calls[1::2])
             node.script = ["ok"]
             await asyncio.gather(*calls)
 
     node = mock("ok", "store")
-    node.refuses = "patch"
+    node.refuses = "delete"
     asyncio.run(main())
 
 
 def test_a_pipeline_is_not_hedged_without_its_writes(mock: Mock) -> None:
     async def main() -> None:
         async with AsyncKvorum(node.url, timeout=LONG, retry_writes=False) as kv:
-            calls = alternate(kv, "add")
-            await asyncio.to_thread(until, lambda: len(node.batches) >= 2)
+            calls = alternate(kv, "take")
+            await asyncio.to_thread(until, lambda: len(node.batches) >= 3)
             # The hedge of a later call shows that the pipeline has had its time.
             other = asyncio.create_task(kv.get("other"))
-            await asyncio.to_thread(until, lambda: len(node.batches) >= 4)
+            await asyncio.to_thread(until, lambda: len(node.batches) >= 5)
             answered.set()
             await asyncio.gather(other, *calls)
 
     answered = threading.Event()
-    node = mock("ok", lambda: answered.wait() and "ok")
+    node = mock("ok", "ok", lambda: answered.wait() and "ok")
     asyncio.run(main())
     assert [item["key"] for item in node.items].count("k") == 10
 
