@@ -3,13 +3,13 @@
 import itertools
 import math
 import os
-import threading
 from collections.abc import Callable
 from contextlib import suppress
 
 from ._endpoints import Endpoint
 from ._errors import RejectedError
 from ._http import Exchange
+from ._mutex import create_mutex
 from ._runtime import Runtime
 from ._settings import Settings
 from ._time import now
@@ -30,7 +30,7 @@ class Transport:
         self.endpoints = [Endpoint(url) for url in settings.urls]
         self.token = Token(runtime, settings.token, settings.token_supplier)
         # Guards the ids, the requests and the queues. Nobody waits while holding it.
-        self.mutex = threading.RLock()
+        self.mutex = create_mutex()
         self.ids = WriteIds()
         self.last_upload_seconds = 0.0
         self.stop_listeners: set[Callable[[], None]] = set()

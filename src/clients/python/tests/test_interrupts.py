@@ -12,7 +12,7 @@ from inspect import CO_GENERATOR
 from types import FrameType
 
 import pytest
-from conftest import LONG, Mock, until
+from conftest import LONG, Mock, run_program, until
 
 from kvorum import Kvorum, RejectedError
 
@@ -140,3 +140,24 @@ def test_closing_in_a_signal_handler_lets_all_calls_finish(mock: Mock) -> None:
     finally:
         signal.signal(signal.SIGINT, previous)
     pytest.raises(RejectedError, kv.get, "k").match("closed")
+
+
+def test_a_real_signal_never_leaves_the_mutex_locked(mock: Mock) -> None:
+    # A profiler cannot reach the point between `__enter__` and its block.
+    code = """
+import signal
+signal.signal(signal.SIGALRM, signal.default_int_handler)
+mutex = kv._session().transport.mutex
+for _ in range(300):
+    try:
+        signal.setitimer(signal.ITIMER_REAL, 0.0001)
+        while True:
+            with mutex:
+                os.getpid()
+    except KeyboardInterrupt:
+        pass
+reader = threading.Thread(target=lambda: print(kv.get("k")), daemon=True)
+reader.start()
+reader.join(30)
+"""
+    assert run_program(code, mock()) == ("1\n", "")

@@ -13,10 +13,10 @@ from typing import Any, TypeVar, cast
 from .._http import Exchange
 from .._runtime import Network, Work
 from .._settings import Settings
+from .alpn import Http1Context
 from .pool import Pool
 from .sockets import HEAD_START, create_socket, poll
 from .threads import Address, call_in_thread, resolve
-from .tls import offer_http1
 
 T = TypeVar("T")
 
@@ -138,7 +138,7 @@ class _Connection(asyncio.Protocol):
             tls: dict[str, Any] = {}
             if exchange.endpoint.uses_tls:
                 assert self._settings.ssl_context
-                context = offer_http1(self._settings.ssl_context)
+                context = Http1Context(self._settings.ssl_context)
                 tls = {"ssl": context, "server_hostname": exchange.endpoint.host}
             try:
                 await self._runtime.loop.create_connection(lambda: self, sock=connected, **tls)

@@ -7,7 +7,6 @@ import math
 import os
 import select
 import socket
-import threading
 import time
 from collections.abc import Generator, Sequence
 from contextlib import suppress
@@ -16,11 +15,12 @@ from typing import Any
 from .._endpoints import Endpoint
 from .._errors import closed_error
 from .._http import Exchange
+from .._mutex import create_mutex
 from .._settings import Settings
 from .._time import now
 from .pool import Pool
 from .threads import Address, resolve
-from .tls import Tls, offer_http1
+from .tls import Tls
 
 # How long an address of a host has before the next one is tried beside it, as in RFC 8305.
 HEAD_START = 0.25
@@ -41,7 +41,7 @@ class _Connection:
         self._settings = settings
         self._process = os.getpid()
         # Keeps wake() away from a descriptor that close() has given back to the system.
-        self._closing = threading.RLock()
+        self._closing = create_mutex()
         self._tls: Tls | None = None
         self._unsent = bytearray()
         self._steps: _Steps | None = None
@@ -166,7 +166,7 @@ class _Connection:
     def _handshake(self, endpoint: Endpoint) -> _Steps:
         assert self._settings.ssl_context
         deadline = now() + self._settings.connect_timeout
-        self._tls = Tls(offer_http1(self._settings.ssl_context), endpoint.host)
+        self._tls = Tls(self._settings.ssl_context, endpoint.host)
         self._unsent += self._tls.handshake(b"")
         while not self._tls.is_established:
             self._send()

@@ -11,9 +11,11 @@ import sys
 import threading
 from collections.abc import Callable
 from concurrent.futures import Future
+from contextlib import suppress
 from typing import Any, TypeVar
 
 from .._endpoints import Endpoint
+from .._mutex import WITH_CAN_LEAK_LOCKS
 
 T = TypeVar("T")
 
@@ -31,6 +33,12 @@ def start_thread(function: Callable[[], object], *, name: str) -> threading.Thre
         if "new thread" not in str(error):
             raise
         return None
+    except BaseException:
+        if WITH_CAN_LEAK_LOCKS:
+            # Thread.start() takes this reentrant lock, without which no thread can start or end.
+            with suppress(RuntimeError, KeyError):
+                vars(threading)["_active_limbo_lock"].release()
+        raise
     return thread
 
 

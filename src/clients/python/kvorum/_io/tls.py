@@ -3,20 +3,18 @@
 import ssl
 from contextlib import suppress
 
+from .alpn import Http1Context
+
 _RECORD_BYTES = 1 << 14
-
-
-def offer_http1(context: ssl.SSLContext) -> ssl.SSLContext:
-    """To be called for each connection, because a library that shares the context may offer h2."""
-    context.set_alpn_protocols(["http/1.1"])
-    return context
 
 
 class Tls:
     def __init__(self, context: ssl.SSLContext, host: str) -> None:
         self._incoming = ssl.MemoryBIO()
         self._outgoing = ssl.MemoryBIO()
-        self._session = context.wrap_bio(self._incoming, self._outgoing, server_hostname=host)
+        self._session = Http1Context(context).wrap_bio(
+            self._incoming, self._outgoing, server_hostname=host
+        )
         self.is_established = False
         self.is_closed = False
 
