@@ -38,6 +38,10 @@ _BATCH_HEADERS = {
 class Attempt:
     # Whether a failure has left a write pending. Reads behind it may then have missed it.
     _has_pending_write = False
+    # The exchange that the network has fully started. An interrupt can leave it behind `exchange`.
+    _started: Exchange | None = None
+    # Whether the transport has taken the exchange over, and will release it.
+    _is_abandoned = False
 
     def __init__(
         self,
@@ -84,10 +88,22 @@ class Attempt:
         for request in self._requests:
             request.failures.setdefault(self.endpoint.url, "no response in time")
         self._network.start(self.exchange)
+        self._started = self.exchange
 
     def close(self) -> None:
         self.has_ended = True
-        self._network.release(self.exchange)
+        if not self._is_abandoned:
+            self._network.release(self.exchange)
+
+    def abandon(self) -> None:
+        """Like close(), when the callers have stopped waiting for a response."""
+        if not self.has_ended and self._started is self.exchange:
+            self.has_ended = self._is_abandoned = True
+            if self.exchange.is_resolving:
+                for request in self._requests:
+                    request.failures[self.endpoint.url] = "the name lookup has not finished"
+            self._transport.abandon(self.exchange)
+        self.close()
 
     def advance(self, *, is_hedged: bool) -> None:
         """Processes what has arrived. `is_hedged` says whether other attempts are open."""
@@ -126,6 +142,7 @@ class Attempt:
         self._is_probing = False
         self.exchange = self._create_exchange()
         self._network.start(self.exchange)
+        self._started = self.exchange
 
     def _create_exchange(self) -> Exchange:
         on_head = self._transport.read_head

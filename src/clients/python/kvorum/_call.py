@@ -6,6 +6,7 @@
    while it stays open.
 3. An endpoint is avoided if it refused or delayed a call that another one then served, or kept one
    waiting until its deadline.
+4. An attempt that outlives its callers is left to the Transport, which goes on judging its silence.
 
 Whether a write may be repeated is up to its Write.
 """
@@ -15,13 +16,12 @@ from ._endpoints import Endpoint, healthiest
 from ._errors import KvorumError, UnknownOutcomeError
 from ._request import Request
 from ._time import backoff, now
-from ._transport import Transport
+from ._transport import OVERDUE, Transport
 from ._writes import MAX_REFUSED_IDS, REFUSED_ID_CODES
 
 _MAX_OPEN_ATTEMPTS = 3
 _MAX_UNKNOWN_OUTCOMES = 5
 _CHECK_INTERVAL = 0.05
-_PROBE_INTERVAL = 0.25
 _RETRY_PERIOD = 1
 _OVERLOAD_PAUSE = 0.1
 # In bytes a second. A window expects a fast network, because a failover waits for it to close.
@@ -76,7 +76,10 @@ class Call:
 
     def close(self) -> None:
         for attempt in self._open:
-            attempt.close()
+            if all(map(Request.was_served, self.requests)):
+                attempt.close()
+            else:
+                attempt.abandon()
         for request in self.requests:
             request.give_up()
 
@@ -176,7 +179,7 @@ class Call:
         silence = now() - attempt.exchange.active_at
         if silence < current.response_time() / 2:
             return None
-        self._transport.suspect(current, probe_interval=_PROBE_INTERVAL)
+        self._transport.suspect(current)
         requests = self._retryable()
         # A pipeline's reads must not go ahead without a write that cannot be repeated.
         would_reorder = any(
@@ -189,7 +192,8 @@ class Call:
         other = healthiest(self._untried or self._transport.endpoints)
         if other.health() < current.health() and (self._untried or current.is_unresponsive):
             return other
-        allowed = 2.5 * current.response_time() * 2**self._hedges + self._upload_time(_SLOW_UPLOAD)
+        allowed = OVERDUE * current.response_time() * 2**self._hedges
+        allowed += self._upload_time(_SLOW_UPLOAD)
         # A hedge supersedes a plain write's attempt, so it needs the time to take much longer.
         has_time = any(each.deadline.remaining() >= each.timeout / 2 for each in requests)
         if silence < allowed or not has_time or not self._transport.may_retry():

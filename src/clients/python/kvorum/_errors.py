@@ -52,6 +52,26 @@ class LockHeldError(KvorumError):
     _default_code = "lock_held"
 
 
+class InProgressError(KvorumError):
+    """Another caller of once() was still running the function when the wait ended."""
+
+    _default_code = "in_progress"
+
+
+class FingerprintMismatchError(KvorumError):
+    """The key of once() was used with another fingerprint. The function has not run."""
+
+    _default_code = "fingerprint_mismatch"
+
+
+class ResultNotStoredError(KvorumError):
+    """The function of once() has run. Only the caller that ran it gets its `result`."""
+
+    _default_code = "result_not_stored"
+    result: Any = None
+    has_result = False
+
+
 class SiblingsError(KvorumError):
     """The key has several values, so the application has to merge them."""
 
@@ -122,3 +142,7 @@ def closed_error() -> RejectedError:
 def too_large_error(what: str, limit: int) -> RejectedError:
     detail = f"{what} exceeds the client's limit of {limit} bytes. Increase max_answer_bytes"
     return RejectedError(detail, {"code": "too_large"})
+
+
+def cannot_await_error() -> TypeError:
+    return TypeError("Kvorum cannot await. Pass a plain function, or use AsyncKvorum")

@@ -56,6 +56,8 @@ class Exchange:
         # The IP address of a connection that was opened for this exchange.
         self._address: str | None = None
 
+        # Whether it is waiting for the addresses of its host.
+        self.is_resolving = False
         self.is_sent = False
         self.sent_at = 0.0
         self.responded_at = 0.0
@@ -78,6 +80,12 @@ class Exchange:
         if self._address and self._address != address:
             self.endpoint.try_last(self._address)
         self._address = address
+
+    def replace_with_get(self, path: str) -> None:
+        """Replaces a request that is not sent yet, so that its new connection is not wasted."""
+        self._path = path
+        self._request_headers = {}
+        self._build_body = None
 
     def serialize(self) -> bytes:
         """The request, which counts as sent from now on."""

@@ -6,10 +6,13 @@ suspends them. The one for threads blocks instead, so they run to their end with
 
 import math
 from collections.abc import Callable, Coroutine, Sequence
-from typing import Any, Protocol
+from typing import TYPE_CHECKING, Any, Protocol
 
 from ._http import Exchange
 from ._time import now
+
+if TYPE_CHECKING:
+    from ._settings import Settings
 
 Work = Callable[[], Coroutine[Any, Any, None]]
 
@@ -48,12 +51,17 @@ class Runtime(Protocol):
     # Whether a key's backlog is sent in pipelines. That of threads cannot outgrow their number.
     uses_pipelines: bool
 
+    def __init__(self, settings: "Settings") -> None: ...
+
     def event(self) -> Event: ...
 
     async def sleep(self, seconds: float) -> None: ...
 
     def spawn(self, work: Work, *, name: str) -> bool:
         """Starts background work. Returns False if it cannot, as while the interpreter exits."""
+
+    def drain(self, exchange: Exchange, keeps_waiting: Callable[[], bool]) -> None:
+        """Carries on in the background while `keeps_waiting`, and then releases the exchange."""
 
     def call_threadsafe(self, function: Callable[[], None]) -> None:
         """Calls into the core from any thread."""

@@ -5,6 +5,7 @@ import math
 import os
 from collections.abc import Callable
 from contextlib import suppress
+from weakref import WeakSet
 
 from ._endpoints import Endpoint
 from ._errors import RejectedError
@@ -20,6 +21,12 @@ from ._writes import WriteIds
 _RETRIES_PER_CALL = 0.1
 _MAX_RETRY_BUDGET = 10.0
 _RECOVERY_PROBE_INTERVAL = 1
+_SUSPECT_PROBE_INTERVAL = 0.25
+_MAX_ABANDONED = 64
+# In multiples of an endpoint's response time: when an attempt is overdue, and for how long an
+# abandoned one stays open.
+OVERDUE = 2.5
+_ABANDONED_LIFETIME = 5
 _PROBE_PATH = "/health/live"
 
 
@@ -34,6 +41,8 @@ class Transport:
         self.ids = WriteIds()
         self.last_upload_seconds = 0.0
         self.stop_listeners: set[Callable[[], None]] = set()
+        # The exchanges that outlive their calls. One that gets no thread leaves by itself.
+        self._abandoned: WeakSet[Exchange] = WeakSet()
         self._is_stopped = False
         self._process = os.getpid()
         self._retry_budget = _MAX_RETRY_BUDGET
@@ -96,7 +105,9 @@ class Transport:
             if endpoint.is_unresponsive or endpoint.is_sick:
                 self._probe_if_due(endpoint, _RECOVERY_PROBE_INTERVAL)
 
-    def suspect(self, endpoint: Endpoint, *, probe_interval: float) -> None:
+    def suspect(
+        self, endpoint: Endpoint, *, probe_interval: float = _SUSPECT_PROBE_INTERVAL
+    ) -> None:
         """To be called again and again while somebody waits for the endpoint.
 
         It counts as unresponsive as soon as another one responds while its probe is overdue.
@@ -112,6 +123,36 @@ class Transport:
             self._probe_if_due(other, probe_interval)
             if other.heard_at > overdue_at and endpoint.heard_at < endpoint.probed_at:
                 endpoint.is_unresponsive = True
+
+    def abandon(self, exchange: Exchange) -> None:
+        """Takes over an exchange whose callers have timed out or were cancelled.
+
+        Callers with short deadlines never wait long enough to tell a silent node from a slow one.
+        So the wait goes on without them: silence counts against the endpoint as it would in a
+        call, and a late response returns the connection to the pool.
+        """
+
+        def keeps_waiting() -> bool:
+            exchange.body.clear()
+            if exchange.has_ended or self.is_stopped or now() >= deadline:
+                self._abandoned.discard(exchange)
+                return False
+            silence = now() - exchange.active_at
+            if silence >= endpoint.response_time() / 2:
+                self.suspect(endpoint)
+            if silence >= OVERDUE * endpoint.response_time():
+                endpoint.avoid()
+            return True
+
+        endpoint = exchange.endpoint
+        deadline = exchange.active_at + _ABANDONED_LIFETIME * endpoint.response_time()
+        if len(self._abandoned) >= _MAX_ABANDONED or exchange.has_ended or self.is_stopped:
+            self.runtime.network.release(exchange)
+            return
+        if not exchange.is_sent:
+            exchange.replace_with_get(_PROBE_PATH)
+        self._abandoned.add(exchange)
+        self.runtime.drain(exchange, keeps_waiting)
 
     def _probe_if_due(self, endpoint: Endpoint, interval: float) -> None:
         timeout = max(self.settings.connect_timeout, endpoint.response_time())
@@ -134,6 +175,8 @@ class Transport:
                     probe.body.clear()
                     if probe.is_sent and now() >= probe.sent_at + timeout:
                         probe.fail("timed out")
+                    elif probe.is_resolving and now() >= probe.active_at + timeout:
+                        probe.fail("the name lookup timed out")
         finally:
             network.release(probe)
             endpoint.probing_until = -math.inf

@@ -1,5 +1,6 @@
 """Mock nodes that answer as a script says, and the real nodes that .ci/languages starts."""
 
+import asyncio
 import json
 import os
 import secrets
@@ -14,7 +15,7 @@ from typing import Any
 
 import pytest
 
-from kvorum import Kvorum
+from kvorum import AsyncKvorum, Kvorum
 
 Json = dict[str, Any]
 # A node's result for all items, or a list of one for each; a proxy's status; "ok", "drop" or "cut";
@@ -57,6 +58,11 @@ def run_program(code: str, node: "MockNode", *, prelude: str = "") -> tuple[str,
     command = [sys.executable, "-W", "ignore::DeprecationWarning", "-c", program, node.url]
     process = subprocess.run(command, capture_output=True, text=True, timeout=2 * LONG)
     return process.stdout, process.stderr
+
+
+def leap_a_day(monkeypatch: pytest.MonkeyPatch) -> None:
+    wall = time.time
+    monkeypatch.setattr(time, "time", lambda: wall() + 86_400)
 
 
 def slowly(step: Step) -> Callable[[], Any]:
@@ -223,6 +229,49 @@ def mock() -> Iterator[Mock]:
     yield start
     for node in started:
         node.end()
+
+
+class _Awaiting:
+    """Lets a test call an AsyncKvorum, whose loop runs on another thread, as it calls a Kvorum."""
+
+    def __init__(self, client: AsyncKvorum, loop: asyncio.AbstractEventLoop) -> None:
+        self._client, self._loop = client, loop
+
+    def __getattr__(self, name: str) -> Callable[..., Any]:
+        def call(*arguments: object, **options: object) -> Any:
+            async def run() -> Any:
+                return await getattr(self._client, name)(*arguments, **options)
+
+            return asyncio.run_coroutine_threadsafe(run(), self._loop).result(2 * LONG)
+
+        return call
+
+
+Connect = Callable[..., Any]
+
+
+@pytest.fixture(params=["blocking", "asyncio"])
+def connect(request: pytest.FixtureRequest) -> Iterator[Connect]:
+    """Runs a test with each form of the client."""
+
+    def create(*endpoints: str, **settings: Any) -> Any:
+        settings.setdefault("timeout", LONG)
+        if request.param == "blocking":
+            clients.append(Kvorum(*endpoints, **settings))
+        else:
+            clients.append(_Awaiting(AsyncKvorum(*endpoints, **settings), loop))
+        return clients[-1]
+
+    clients: list[Any] = []
+    loop = asyncio.new_event_loop()
+    thread = threading.Thread(target=loop.run_forever, daemon=True)
+    thread.start()
+    yield create
+    for client in clients:
+        client.close()
+    loop.call_soon_threadsafe(loop.stop)
+    thread.join()
+    loop.close()
 
 
 @pytest.fixture

@@ -1,4 +1,4 @@
-"""Names with IPv4 and IPv6 addresses."""
+"""Names with IPv4 and IPv6 addresses, and name servers that are slow."""
 
 import asyncio
 import socket
@@ -8,7 +8,7 @@ from socketserver import BaseRequestHandler, TCPServer
 from typing import Any
 
 import pytest
-from conftest import LONG, Mock, MockNode
+from conftest import LONG, Connect, Mock, MockNode, until
 
 from kvorum import AsyncKvorum, Kvorum, UnavailableError
 
@@ -87,3 +87,69 @@ def assert_found(
                 kv.add("k")
         assert kv.add("k") == 1
     assert asyncio.run(add()) == 1
+
+
+class NameServer:
+    def __init__(self, monkeypatch: pytest.MonkeyPatch) -> None:
+        # None makes lookups fail.
+        self.address: str | None = "127.0.0.1"
+        self.lookups = 0
+        self.awake = threading.Event()
+        self.awake.set()
+        self._getaddrinfo = socket.getaddrinfo
+        monkeypatch.setattr(socket, "getaddrinfo", self._look_up)
+        # Each request then needs a new connection.
+        monkeypatch.setattr("kvorum._io.pool._MAX_IDLE_SECONDS", 0)
+
+    def _look_up(self, host: bytes, port: int, **options: Any) -> Any:
+        self.lookups += 1
+        self.awake.wait(2 * LONG)
+        if not self.address:
+            raise socket.gaierror(socket.EAI_NONAME, "Name not known")
+        return self._getaddrinfo(self.address, port, **options)
+
+
+def test_calls_share_one_lookup_that_outlasts_the_connect_timeout(
+    mock: Mock, connect: Connect, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    kv = connect(*[f"kv.test:{mock().server_port}" for _ in range(2)], connect_timeout=0.1)
+    names = NameServer(monkeypatch)
+    names.awake.clear()
+    until(
+        lambda: (
+            "lookup has not finished"
+            in str(pytest.raises(UnavailableError, kv.get, "k", timeout=0.4).value)
+        )
+    )
+    assert names.lookups == 1
+    names.awake.set()
+    assert kv.get("k") == 1
+
+
+def test_the_last_addresses_serve_while_lookups_fail_or_hang(
+    mock: Mock, connect: Connect, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    kv = connect(f"kv.test:{mock().server_port}")
+    names = NameServer(monkeypatch)
+    kv.get("k")
+    names.address = None
+    assert kv.get("k") == 1
+    names.awake.clear()
+    names.lookups = 0
+    assert [kv.get("k") for _ in range(5)] == [1] * 5 and names.lookups <= 1
+    names.awake.set()
+
+
+def test_a_call_follows_a_name_that_has_moved_although_its_lookup_is_slow(
+    mock: Mock, connect: Connect, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    kv = connect(f"kv.test:{mock().server_port}", connect_timeout=LONG)
+    names = NameServer(monkeypatch)
+    names.address = None
+    pytest.raises(UnavailableError, kv.get, "k").match("Name not known")
+    names.address = "::1"
+    pytest.raises(UnavailableError, kv.get, "k")
+    names.address = "127.0.0.1"
+    names.awake.clear()
+    threading.Timer(0.1, names.awake.set).start()
+    assert kv.get("k") == 1

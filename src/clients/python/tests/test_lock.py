@@ -8,7 +8,7 @@ from collections.abc import Callable
 from contextlib import ExitStack
 
 import pytest
-from conftest import LONG, Mock, problem, until
+from conftest import LONG, Mock, leap_a_day, problem, until
 
 from kvorum import AsyncKvorum, Kvorum, UnavailableError
 from kvorum._runtime import Condition
@@ -166,11 +166,6 @@ def test_a_renewal_does_not_wait_for_a_connection(mock: Mock) -> None:
         until(lambda: node.stored["lock:report"]["value"]["renewed"])
         assert "k" not in node.stored
         renewed.set()
-
-
-def leap_a_day(monkeypatch: pytest.MonkeyPatch) -> None:
-    wall = time.time
-    monkeypatch.setattr(time, "time", lambda: wall() + 86_400)
 
 
 def test_a_leap_of_the_wall_clock_renews_a_lock_and_only_a_refusal_loses_it(

@@ -7,6 +7,8 @@ from collections.abc import Callable, Coroutine
 from contextlib import suppress
 from typing import Any, TypeVar
 
+from .._errors import RejectedError, cannot_await_error
+from .._http import Exchange
 from .._runtime import Network, Work
 from .._settings import Settings
 from .._time import now
@@ -17,6 +19,7 @@ T = TypeVar("T")
 
 # A thread may be in a function of the application, which cannot be stopped.
 _JOIN_TIMEOUT = 1
+_DRAIN_INTERVAL = 0.05
 _LONGEST_WAIT = 3600
 
 
@@ -84,6 +87,18 @@ class BlockingRuntime:
 
         return start_thread(run, name=name) is not None
 
+    def drain(self, exchange: Exchange, keeps_waiting: Callable[[], bool]) -> None:
+        async def receive() -> None:
+            try:
+                with suppress(RejectedError):
+                    while keeps_waiting():
+                        await self.network.wait([exchange], _DRAIN_INTERVAL)
+            finally:
+                self.network.release(exchange)
+
+        if not self.spawn(receive, name="kvorum-drain"):
+            self.network.release(exchange)
+
     def call_threadsafe(self, function: Callable[[], None]) -> None:
         function()
 
@@ -96,7 +111,7 @@ class BlockingRuntime:
             self._threads_in_core.add(thread)
         if inspect.iscoroutine(result):
             result.close()
-            raise TypeError("Kvorum cannot await. Pass a plain function, or use AsyncKvorum")
+            raise cannot_await_error()
         return result
 
     async def call_blocking(self, function: Callable[[], object]) -> object:

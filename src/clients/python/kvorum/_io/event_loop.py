@@ -15,12 +15,14 @@ from .._runtime import Network, Work
 from .._settings import Settings
 from .alpn import Http1Context
 from .pool import Pool
+from .resolver import Address, Resolver
 from .sockets import HEAD_START, create_socket, poll
-from .threads import Address, call_in_thread, resolve
+from .threads import call_in_thread
 
 T = TypeVar("T")
 
 _TIMEOUT_SLICES = 10
+_DRAIN_INTERVAL = 0.01
 
 
 class _Event:
@@ -42,7 +44,8 @@ class _Event:
 
 
 class _Connection(asyncio.Protocol):
-    def __init__(self, runtime: AsyncioRuntime, settings: Settings) -> None:
+    def __init__(self, runtime: AsyncioRuntime, settings: Settings, resolver: Resolver) -> None:
+        self._resolver = resolver
         self._runtime = runtime
         self._settings = settings
         self._transport: asyncio.Transport | None = None
@@ -120,17 +123,36 @@ class _Connection(asyncio.Protocol):
 
     async def _connect(self, exchange: Exchange) -> None:
         try:
-            timeout = self._settings.connect_timeout
-            addresses = await _wait_for(asyncio.wrap_future(resolve(exchange.endpoint)), timeout)
-            if exchange.endpoint.uses_tls:
-                timeout *= 2
-            timeout += HEAD_START * (len(addresses) - 1)
-            opening = self._open_transport(exchange, addresses)
-            await _wait_for(self._runtime.create_task(opening, name="kvorum-connect"), timeout)
+            await self._resolve_and_open(exchange)
         except OSError as error:
             if self._exchange:
                 exchange.fail(error)
             self.wake()
+
+    async def _resolve_and_open(self, exchange: Exchange) -> None:
+        lookup = self._resolver.look_up(exchange.endpoint)
+        exchange.is_resolving = True
+        for pause in lookup.pauses():
+            await asyncio.sleep(pause)
+        exchange.is_resolving = False
+        addresses = lookup.addresses(exchange.endpoint)
+        try:
+            await self._open_in_time(exchange, addresses.copy())
+        except OSError:
+            for pause in lookup.pauses(self._settings.connect_timeout):
+                await asyncio.sleep(pause)
+            moved = [each for each in lookup.addresses(exchange.endpoint) if each not in addresses]
+            if not moved:
+                raise
+            await self._open_in_time(exchange, moved)
+
+    async def _open_in_time(self, exchange: Exchange, addresses: list[Address]) -> None:
+        timeout = self._settings.connect_timeout
+        if exchange.endpoint.uses_tls:
+            timeout *= 2
+        timeout += HEAD_START * (len(addresses) - 1)
+        opening = self._open_transport(exchange, addresses)
+        await _wait_for(self._runtime.create_task(opening, name="kvorum-connect"), timeout)
 
     async def _open_transport(self, exchange: Exchange, addresses: list[Address]) -> None:
         while True:
@@ -201,8 +223,30 @@ async def _wait_for(future: asyncio.Future[T], timeout: float) -> T:
 
 class _Network(Pool[_Connection]):
     def __init__(self, runtime: AsyncioRuntime, settings: Settings) -> None:
-        super().__init__(settings, create=lambda: _Connection(runtime, settings))
+        resolver = Resolver()
+        super().__init__(settings, create=lambda: _Connection(runtime, settings, resolver))
         self._runtime = runtime
+        # The next check of each exchange that is being drained.
+        self._draining: dict[Exchange, asyncio.TimerHandle] = {}
+
+    def drain(self, exchange: Exchange, keeps_waiting: Callable[[], bool]) -> None:
+        """Uses timers, because a task that starts while asyncio.run() ends would never finish."""
+        loop = self._runtime.loop
+        self._draining.pop(exchange, None)
+        if loop.is_closed() or not keeps_waiting():
+            self.release(exchange)
+            return
+        self._active[exchange].resume_reading()
+        self._draining[exchange] = loop.call_later(
+            _DRAIN_INTERVAL, self.drain, exchange, keeps_waiting
+        )
+
+    def close(self) -> None:
+        super().close()
+        while self._draining:
+            exchange, timer = self._draining.popitem()
+            timer.cancel()
+            self.release(exchange)
 
     async def wait(self, exchanges: Sequence[Exchange], timeout: float) -> None:
         connections = [self._active[exchange] for exchange in exchanges]
@@ -225,7 +269,8 @@ class AsyncioRuntime:
 
     def __init__(self, settings: Settings) -> None:
         self.loop = asyncio.get_running_loop()
-        self.network: Network = _Network(self, settings)
+        self._network = _Network(self, settings)
+        self.network: Network = self._network
         self._tasks: set[asyncio.Task[Any]] = set()
 
     def event(self) -> _Event:
@@ -246,6 +291,9 @@ class AsyncioRuntime:
             return False
         self.create_task(work(), name=name)
         return True
+
+    def drain(self, exchange: Exchange, keeps_waiting: Callable[[], bool]) -> None:
+        self._network.drain(exchange, keeps_waiting)
 
     def call_threadsafe(self, function: Callable[[], None]) -> None:
         # The loop may have been closed, and then nothing is left to do.

@@ -8,7 +8,7 @@ import os
 import select
 import socket
 import time
-from collections.abc import Generator, Sequence
+from collections.abc import Generator, Iterable, Sequence
 from contextlib import suppress
 from typing import Any
 
@@ -19,13 +19,12 @@ from .._mutex import create_mutex
 from .._settings import Settings
 from .._time import now
 from .pool import Pool
-from .threads import Address, resolve
+from .resolver import Address, Resolver
 from .tls import Tls
 
 # How long an address of a host has before the next one is tried beside it, as in RFC 8305.
 HEAD_START = 0.25
 _READ_BYTES = 1 << 16
-_LOOKUP_POLL_INTERVAL = 0.002
 _LONGEST_POLL = 3600
 
 # Yields the time until which to wait for the socket, and is told whether that became ready.
@@ -37,7 +36,8 @@ class _Connection:
     # All open sockets. There are several only while addresses race to connect.
     sockets: tuple[socket.socket, ...] = ()
 
-    def __init__(self, settings: Settings) -> None:
+    def __init__(self, settings: Settings, resolver: Resolver) -> None:
+        self._resolver = resolver
         self._settings = settings
         self._process = os.getpid()
         # Keeps wake() away from a descriptor that close() has given back to the system.
@@ -105,19 +105,31 @@ class _Connection:
                 yield math.inf
                 self._receive_response(exchange)
         except OSError as error:
-            # Signal handlers commonly raise TimeoutError, which is an OSError without a number.
-            if isinstance(error, TimeoutError) and error.errno is None:
+            if _is_interrupt(error):
                 raise
             exchange.fail(error)
+        finally:
+            # An interrupt may have dropped data, so nobody can go on with this exchange.
+            if not exchange.has_ended:
+                exchange.abort("interrupted")
 
     def _connect(self, exchange: Exchange) -> _Steps:
-        deadline = now() + self._settings.connect_timeout
-        lookup = resolve(exchange.endpoint)
-        while not lookup.done():
-            if now() > deadline:
-                raise ConnectionError("the name lookup timed out")
-            yield now() + _LOOKUP_POLL_INTERVAL
-        yield from self._race(exchange, lookup.result())
+        lookup = self._resolver.look_up(exchange.endpoint)
+        exchange.is_resolving = True
+        yield from _sleep(lookup.pauses())
+        exchange.is_resolving = False
+        addresses = lookup.addresses(exchange.endpoint)
+        try:
+            yield from self._race(exchange, addresses.copy())
+        except OSError as error:
+            if _is_interrupt(error):
+                raise
+            self._close_sockets(self.sockets)
+            yield from _sleep(lookup.pauses(self._settings.connect_timeout))
+            moved = [each for each in lookup.addresses(exchange.endpoint) if each not in addresses]
+            if not moved:
+                raise
+            yield from self._race(exchange, moved)
 
     def _race(self, exchange: Exchange, untried: list[Address]) -> _Steps:
         """Keeps the socket that connects first."""
@@ -205,7 +217,8 @@ class _Connection:
 
 class SocketNetwork(Pool[_Connection]):
     def __init__(self, settings: Settings) -> None:
-        super().__init__(settings, create=lambda: _Connection(settings))
+        resolver = Resolver()
+        super().__init__(settings, create=lambda: _Connection(settings, resolver))
         self._process = os.getpid()
 
     def start(self, exchange: Exchange) -> None:
@@ -236,6 +249,16 @@ class SocketNetwork(Pool[_Connection]):
         """Greenlets survive a fork, and must leave the parent's connections alone."""
         if self._process != os.getpid():
             raise closed_error()
+
+
+def _sleep(pauses: Iterable[float]) -> _Steps:
+    for pause in pauses:
+        yield now() + pause
+
+
+def _is_interrupt(error: OSError) -> bool:
+    """Signal handlers commonly raise TimeoutError, which is an OSError without a number."""
+    return isinstance(error, TimeoutError) and error.errno is None
 
 
 def create_socket(family: socket.AddressFamily) -> socket.socket:

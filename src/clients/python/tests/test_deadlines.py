@@ -1,0 +1,81 @@
+"""Deadlines that are far shorter or longer than a node needs."""
+
+import asyncio
+import math
+import threading
+from contextlib import suppress
+from datetime import timedelta
+from typing import Any
+
+import pytest
+from conftest import LONG, Connect, Mock, until
+
+from kvorum import AsyncKvorum, KvorumError
+from kvorum._endpoints import Endpoint
+from kvorum._io.pool import Pool
+
+
+def test_calls_of_20_ms_leave_a_frozen_node(
+    mock: Mock, connect: Connect, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def reaches_second_node() -> object:
+        with suppress(KvorumError):
+            kv.add("k", timeout=0.02)
+        return two.items
+
+    # Avoiding it for a while is not enough, because calls would keep coming back to fail.
+    monkeypatch.setattr(Endpoint, "avoid", lambda _: None)
+    one, two = mock(), mock()
+    kv = connect(one.url, two.url)
+    kv.get("k")
+    one.awake.clear()
+    until(reaches_second_node)
+
+
+@pytest.mark.parametrize("answers_probes", [True, False])
+def test_calls_that_are_cancelled_leave_a_silent_node(mock: Mock, answers_probes: bool) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(one.url, two.url, timeout=LONG) as kv:
+            for _ in range(50 * LONG):
+                with suppress(asyncio.TimeoutError):
+                    await asyncio.wait_for(kv.add("k"), 0.02)
+                    return
+
+    one, two = mock(), mock()
+    one.script = [one.hang]
+    if not answers_probes:
+        one.awake.clear()
+    asyncio.run(main())
+    assert two.items
+
+
+def test_a_late_response_returns_its_connection_to_the_pool(
+    mock: Mock, connect: Connect, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def accept(connection: object, _: object) -> bool:
+        accepted.append(connection)
+        return True
+
+    def count_release(*arguments: Any) -> None:
+        release(*arguments)
+        released.set()
+
+    accepted: list[object] = []
+    release, released, timed_out = Pool.release, threading.Event(), threading.Event()
+    node = mock("ok", lambda: timed_out.wait() and "ok")
+    monkeypatch.setattr("kvorum._endpoints._MIN_RESPONSE_TIME", LONG)
+    monkeypatch.setattr(node, "verify_request", accept)
+    kv = connect(node.url)
+    kv.get("k")
+    monkeypatch.setattr(Pool, "release", count_release)
+    until(lambda: pytest.raises(KvorumError, kv.get, "k", timeout=0.2) and len(node.items) > 1)
+    timed_out.set()
+    assert released.wait(LONG) and kv.get("k") == 1
+    assert len(accepted) < len(node.items) - 1
+
+
+@pytest.mark.parametrize("timeout", [3600, 1e18, math.inf, timedelta.max])
+def test_a_generous_timeout_fails_no_call(mock: Mock, connect: Connect, timeout: object) -> None:
+    kv = connect(mock("store").url, timeout=timeout, connect_timeout=timeout, token=lambda: "t")
+    kv.put("k", 1)
+    assert kv.update("k", lambda old: old + 1) == kv.once("j", lambda: 2, max_wait=timeout) == 2
