@@ -15,6 +15,7 @@ from ._io.event_loop import AsyncioRuntime
 from ._lease import Lease
 from ._lock import AsyncFencedLock
 from ._mirror import Mirror, MirrorOptions, MirrorState, MirrorStatus
+from ._once import DEFAULT_TTL, Once
 from ._opening import Opening, OpeningWatch
 from ._operations import UNSET, IgnoredByDelete, IgnoredByExpire, Operation, Outcome, Quorum, Unset
 from ._session import Session
@@ -380,10 +381,12 @@ class AsyncKvorum:
         on_change: Callable[[str, Entry | None], object] | None = None,
         on_status: Callable[[MirrorStatus], object] | None = None,
         max_bytes: int = 256 << 20,
+        optional: bool = False,
         timeout: Duration | None = None,
     ) -> Opening[Mirror]:
         """Keeps a local copy of the keys with this prefix. It opens once it is complete.
 
+        With `optional`, an outage gives an empty mirror that fills when the cluster is back.
         The listeners run one at a time, and may be coroutine functions.
         """
         options = MirrorOptions(
@@ -391,6 +394,7 @@ class AsyncKvorum:
             on_change=on_change,
             on_status=on_status,
             max_bytes=max_bytes,
+            optional=optional,
             timeout=self._settings.resolve_timeout(timeout),
         )
 
@@ -465,6 +469,51 @@ class AsyncKvorum:
             )
         except LockHeldError:
             return None
+
+    async def once(
+        self,
+        key: str,
+        function: Callable[[], object],
+        *,
+        ttl: Duration = DEFAULT_TTL,
+        lease: Duration = 20,
+        margin: Duration = 10,
+        max_wait: Duration | None = None,
+        fingerprint: str | None = None,
+        holder: str | None = None,
+    ) -> Any:
+        """Runs the function once per key, and gives every caller its result as it was stored.
+
+        If the function raises or its process dies, the next caller runs it again.
+        It may return an awaitable, which is cancelled with the caller.
+
+        Args:
+            ttl: How long the result is kept. By default a day.
+            lease: How long a runner keeps the key without a renewal.
+            margin: How much longer others wait for a runner that has died.
+            max_wait: When to raise InProgressError. By default 10 seconds after lease and margin.
+            fingerprint: Describes the request. Another one raises FingerprintMismatchError.
+            holder: The description that others see. By default, the process and the host.
+        """
+        session = self._session()
+        once = Once(
+            session,
+            key,
+            function,
+            ttl=ttl,
+            lease=lease,
+            margin=margin,
+            max_wait=max_wait,
+            fingerprint=fingerprint,
+            holder=holder,
+        )
+        try:
+            if await once.begin():
+                once.result = await session.runtime.call_application(function)
+            return await once.finish()
+        except BaseException as error:
+            await once.fail(session, error)
+            raise
 
     async def close(self) -> None:
         """Waits for the calls in flight, and ends all watches and mirrors. Open locks expire."""

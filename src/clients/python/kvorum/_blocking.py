@@ -12,10 +12,11 @@ from typing_extensions import Self, Unpack
 
 from ._bulk import Listing, run_batch
 from ._deadline import DEFAULT_TIMEOUT
-from ._errors import ConditionFailedError, LockHeldError
+from ._errors import ConditionFailedError, LockHeldError, cannot_await_error
 from ._lease import Lease
 from ._lock import FencedLock
 from ._mirror import Mirror, MirrorOptions, MirrorState, MirrorStatus
+from ._once import DEFAULT_TTL, Once
 from ._operations import UNSET, IgnoredByDelete, IgnoredByExpire, Operation, Outcome, Quorum, Unset
 from ._session import Session
 from ._sessions import Sessions
@@ -401,10 +402,12 @@ class Kvorum:
         on_change: Callable[[str, Entry | None], object] | None = None,
         on_status: Callable[[MirrorStatus], object] | None = None,
         max_bytes: int = 256 << 20,
+        optional: bool = False,
         timeout: Duration | None = None,
     ) -> Mirror:
         """Keeps a local copy of the keys with this prefix, and returns it once it is complete.
 
+        With `optional`, an outage gives an empty mirror that fills when the cluster is back.
         The listeners run one at a time on the mirror's thread, and may block.
         """
         options = MirrorOptions(
@@ -412,6 +415,7 @@ class Kvorum:
             on_change=on_change,
             on_status=on_status,
             max_bytes=max_bytes,
+            optional=optional,
             timeout=self._settings.resolve_timeout(timeout),
         )
         state = MirrorState(self._session(), options, client=self)
@@ -470,6 +474,54 @@ class Kvorum:
             )
         except LockHeldError:
             return None
+
+    def once(
+        self,
+        key: str,
+        function: Callable[[], object],
+        *,
+        ttl: Duration = DEFAULT_TTL,
+        lease: Duration = 20,
+        margin: Duration = 10,
+        max_wait: Duration | None = None,
+        fingerprint: str | None = None,
+        holder: str | None = None,
+    ) -> Any:
+        """Runs the function once per key, and gives every caller its result as it was stored.
+
+        If the function raises or its process dies, the next caller runs it again.
+        It runs on the calling thread.
+
+        Args:
+            ttl: How long the result is kept. By default a day.
+            lease: How long a runner keeps the key without a renewal.
+            margin: How much longer others wait for a runner that has died.
+            max_wait: When to raise InProgressError. By default 10 seconds after lease and margin.
+            fingerprint: Describes the request. Another one raises FingerprintMismatchError.
+            holder: The description that others see. By default, the process and the host.
+        """
+        once = Once(
+            self._session(),
+            key,
+            function,
+            ttl=ttl,
+            lease=lease,
+            margin=margin,
+            max_wait=max_wait,
+            fingerprint=fingerprint,
+            holder=holder,
+        )
+        try:
+            if self._sessions.run(lambda _: once.begin()):
+                once.result = function()
+                if inspect.iscoroutine(once.result):
+                    once.result.close()
+                    once.result = UNSET
+                    raise cannot_await_error()
+            return self._sessions.run(lambda _: once.finish())
+        except BaseException as error:
+            self._sessions.run(once.fail, error)
+            raise
 
     def close(self) -> None:
         """Waits for the calls in flight, and ends all watches and mirrors. Open locks expire."""

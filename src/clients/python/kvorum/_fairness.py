@@ -15,6 +15,7 @@ from ._deadline import Deadline
 from ._runtime import Condition
 from ._time import now, uniform
 from ._transport import Transport
+from ._values import Entry
 
 T = TypeVar("T")
 
@@ -141,6 +142,14 @@ class LockUse:
 
     busy_since: float = -math.inf
     released_at: float = -math.inf
+
+
+@dataclass
+class OnceCallers:
+    """What a client's concurrent callers of one key share: its result, and when that read began."""
+
+    done: Entry | None = None
+    done_read_at: float = -math.inf
 
 
 class UpdatePacing:

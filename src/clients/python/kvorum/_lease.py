@@ -40,17 +40,18 @@ _PAUSE = 0.6
 # Timers stand still while the machine is suspended, so they must be short.
 _CHECK_INTERVAL = 0.5
 _MAX_RELEASE_ATTEMPTS = 3
-# How long a release may delay an interrupt or a cancellation.
-_CLEANUP_WAIT = 1
 # An abandoned write can take the lock after the release has looked for it.
 _RECHECK_PAUSES = (0.05, 0.2, 0.75)
 
 
 class Lease:
-    """One acquisition of a lock.
+    """One acquisition of a lock. Once adapts it to idempotency keys.
 
     Its release takes a session, because a finalizer may have to use another than its acquisition.
     """
+
+    _NOUN = "lock"
+    _KEY_PREFIX = "lock:"
 
     def __init__(
         self,
@@ -69,7 +70,7 @@ class Lease:
             raise TypeError(f"The name of a lock must be a str, got {type(name).__name__}")
         self.name = name
         self._session = session
-        self._key = "lock:" + name
+        self._key = self._KEY_PREFIX + name
         self._id = str(uuid.uuid4())
         self._duration = to_seconds("lease", lease, minimum=1)
         self._margin = to_seconds("margin", margin, minimum=0)
@@ -89,7 +90,7 @@ class Lease:
         self.is_closed = False
         self.loss: str | None = None
         self._ended = Condition(session.runtime)
-        self._use = session.lock_use[name]
+        self._use = session.lock_use[self._key]
         self._owner: weakref.ref[object] | None = None
         self._may_own_key = False
         self._etag: str | None = None
@@ -123,15 +124,19 @@ class Lease:
         deadline = Deadline(self._max_wait)
         # Only the first of a client's waiters polls, because conditional writes defeat each other.
         await self._session.lock_turns.run(
-            self.name, lambda _: self._poll(deadline.time), since=now(), deadline=deadline
+            self._key, lambda _: self._poll(deadline.time), since=now(), deadline=deadline
         )
+        if not self._etag:
+            return
         if self._at_least:
             self._keep_until = now() + self._at_least
         has_renewer = self._session.runtime.spawn(self._keep_renewing, name="kvorum")
         if not has_renewer and not self._session.spare_renewer.add(self._renew_or_report):
             self._lacks_renewer = True
             _logger.warning(
-                "The lock %r is not renewed, because no thread could be started", self.name
+                "The %s %r is not renewed, because no thread could be started",
+                self._NOUN,
+                self.name,
             )
 
     async def release(self, session: Session) -> None:
@@ -144,28 +149,22 @@ class Lease:
 
     async def abandon(self, session: Session, cause: BaseException) -> None:
         """Releases the lock in the background, where no further interrupt can stop that."""
-        has_tried = False
-        tried = Condition(session.runtime)
 
-        async def clean_up() -> None:
-            nonlocal has_tried
-            await self._try_to_free_key(session)
-            has_tried = True
-            tried.notify_all()
+        async def recheck() -> None:
             for pause in _RECHECK_PAUSES:
                 if self._may_own_key:
                     await session.runtime.sleep(pause)
                     await self._try_to_free_key(session)
 
         self._close()
-        if not self._may_own_key or not session.spawn_cleanup(clean_up):
-            return
-        # An interrupt often ends the process. A coroutine that is being destroyed cannot wait.
-        if not isinstance(cause, (KvorumError, GeneratorExit)):
-            await tried.wait_for(lambda: has_tried, now() + _CLEANUP_WAIT)
+        if self._may_own_key:
+            await session.clean_up(lambda: self._try_to_free_key(session), cause, then=recheck)
 
     def _value(self, *, renewed: bool) -> Json:
         return {"holder": self._holder, "id": self._id, "renewed": renewed}
+
+    def _is_own(self, document: Json) -> bool:
+        return document.get("id") == self._id
 
     def _read_operation(self) -> Operation:
         return Operation.get(self._key, linearizable=True)
@@ -194,24 +193,27 @@ class Lease:
             await self._session.runtime.sleep(min(self._use.released_at + _PAUSE, deadline) - now())
             self._use.busy_since = now()
 
+    async def _read(self) -> Entry | None:
+        return await self._session.execute(self._read_operation(), self._session.settings.timeout)
+
     async def _take(self) -> None:
-        timeout = self._session.settings.timeout
-        found = await self._session.execute(self._read_operation(), timeout)
+        found = await self._read()
         value = self._value(renewed=False)
         ttl = max(self._duration + self._margin, self._at_least)
         if not found:
             put = Operation.put(self._key, value, if_absent=True, ttl=ttl)
-        elif _document(found).get("id") == self._id:
+        elif self._is_own(document_of(found)):
             # A write of unknown outcome stands. But a lease begins only with an acknowledged one.
             put = Operation.put(self._key, value, if_match=found.etag, ttl=ttl)
         else:
-            raise self._held_error(_document(found))
+            self._yield_to(document_of(found))
+            return
 
         was_in_doubt = self._may_own_key
         self._may_own_key = True
         expires_at = now() + self._duration
         try:
-            written = await self._session.execute(put, timeout)
+            written = await self._session.execute(put, self._session.settings.timeout)
         except KvorumError as error:
             self._may_own_key = was_in_doubt or isinstance(error, UnknownOutcomeError)
             if isinstance(error, ConditionFailedError):
@@ -221,20 +223,22 @@ class Lease:
             raise
         if not written or not written.etag or not written.timestamp or now() >= expires_at:
             raise UnavailableError(
-                f"Acquiring the lock {self.name!r} took longer than its lease. Increase the lease"
+                f"Acquiring the {self._NOUN} {self.name!r} took longer than its lease. "
+                "Increase the lease"
             )
         self._etag = written.etag
         self._expires_at = expires_at
         self.token = packed(written.timestamp)
 
-    def _held_error(self, document: Json) -> LockHeldError:
+    def _yield_to(self, document: Json) -> None:
+        """Raises to go on waiting for the key. Returning ends the wait without a lease."""
         if "holder" not in document:
             state = f"is blocked by another kind of value in {self._key!r}"
         elif "released" in document:
             state = f"is held by {document['holder']}, for its minimum hold time"
         else:
             state = f"is held by {document['holder']}"
-        return LockHeldError(f"The lock {self.name!r} {state}")
+        raise LockHeldError(f"The lock {self.name!r} {state}")
 
     # Renewal
 
@@ -259,7 +263,7 @@ class Lease:
 
     async def _report_loss(self) -> None:
         if self.loss and not self._session.transport.is_inherited:
-            _logger.warning("The lock %r was lost. %s", self.name, self.loss)
+            _logger.warning("The %s %r was lost. %s", self._NOUN, self.name, self.loss)
             await self._session.runtime.call_application(self._on_lost, self.loss)
 
     async def _renew_if_due(self) -> float:
@@ -303,7 +307,7 @@ class Lease:
         found = await self._execute_in_lease(self._read_operation())
         if not found:
             self._lose("The lock's key no longer exists")
-        elif _document(found) == self._value(renewed=True):
+        elif document_of(found) == self._value(renewed=True):
             # Only a renewal proves an unbroken hold. A late acquisition may follow another's turn.
             self._etag = found.etag
         else:
@@ -346,7 +350,10 @@ class Lease:
             self._may_own_key = False
             if error.code != "closed":
                 _logger.warning(
-                    "The lock %r could not be released, and will expire. %s", self.name, error
+                    "The %s %r could not be released, and will expire. %s",
+                    self._NOUN,
+                    self.name,
+                    error,
                 )
 
     async def _free_key(self, session: Session) -> bool:
@@ -358,7 +365,7 @@ class Lease:
                 self._may_own_key = False
                 return False
         found = await session.execute(self._read_operation(), timeout, is_urgent=True)
-        if found and _document(found).get("id") == self._id:
+        if found and self._is_own(document_of(found)):
             self._etag = found.etag
             return True
         # Without an ETag, the acquisition's write may still be on its way.
@@ -373,5 +380,5 @@ class Lease:
         return Operation.put(self._key, value, if_match=self._etag, ttl=time_left)
 
 
-def _document(entry: Entry) -> Json:
+def document_of(entry: Entry) -> Json:
     return entry.value if isinstance(entry.value, dict) else {}

@@ -57,6 +57,7 @@ class MirrorOptions:
     on_change: Callable[[str, Entry | None], object] | None
     on_status: Callable[[MirrorStatus], object] | None
     max_bytes: int
+    optional: bool
     timeout: float
 
 
@@ -81,6 +82,8 @@ class MirrorState:
         self._inherited = inherited
         self._entries: dict[str, Entry] = {}
         self.is_loaded = False
+        # Whether open() has returned before the first load, for which reads then do not wait.
+        self.has_opened_empty = False
         self._bytes = 0
         # During a resync, the keys that it has not named yet.
         self._unconfirmed: set[str] = set()
@@ -92,12 +95,17 @@ class MirrorState:
 
     @property
     def entries(self) -> dict[str, Entry]:
-        """A forked child has its parent's entries until it has loaded its own."""
+        """Before the first load, a forked child has its parent's, and an optional mirror none."""
         inherited = self._inherited
         return self._entries if self.is_loaded or inherited is None else inherited
 
     async def open(self) -> None:
-        await self.stream.open(lambda: self.is_loaded, self.options.timeout)
+        await self.stream.open(
+            lambda: self.is_loaded, self.options.timeout, optional=self.options.optional
+        )
+        if not self.is_loaded:
+            self._inherited = {}
+            self.has_opened_empty = True
         if self.options.on_change and self._client:
             _with_listeners.add(self)
 
@@ -126,7 +134,7 @@ class MirrorState:
             await self._set_status(_stale(str(event.problem)))
 
     async def on_failure(self, error: Exception) -> None:
-        if self.is_loaded:
+        if self.is_loaded or self.has_opened_empty:
             _logger.warning("The mirror of %r has stopped updating. %s", self.options.prefix, error)
             await self._notify(self.options.on_status, self.status())
 
@@ -149,11 +157,13 @@ class MirrorState:
         self.stream.changed.notify_all()
         if self._inherited is None:
             return
-        # The listener of a forked child learns what has changed since the fork.
+        # The listener learns what differs from the entries that were served meanwhile.
         for key in sorted(self._inherited.keys() | self.entries.keys()):
             if not _is_same(self._inherited.get(key), self.entries.get(key)):
                 await self._notify(self.options.on_change, key, self.entries.get(key))
         self._inherited = None
+        if self.has_opened_empty:
+            await self._notify(self.options.on_status, self._status)
 
     async def _set(self, key: str, entry: Entry | None) -> None:
         self._unconfirmed.discard(key)
@@ -171,16 +181,17 @@ class MirrorState:
             self._entries[key] = entry
         else:
             del self._entries[key]
-        await self._notify(self.options.on_change, key, entry)
+        if self.is_loaded:
+            await self._notify(self.options.on_change, key, entry)
 
     async def _set_status(self, status: MirrorStatus) -> None:
         has_changed = status.is_current != self._status.is_current
         self._status = status
-        if has_changed:
+        if has_changed and self.is_loaded:
             await self._notify(self.options.on_status, status)
 
     async def _notify(self, listener: Callable[..., object] | None, *arguments: object) -> None:
-        if not listener or not self.is_loaded:
+        if not listener:
             return
         started_at = now()
         try:
@@ -299,7 +310,7 @@ class Mirror(Mapping[str, Any]):
             return self._state.entries
         self._reopen_after_fork()
         state = self._state
-        if not state.is_loaded:
+        if not state.is_loaded and not state.has_opened_empty:
             run_blocking(state.stream.wait_for(lambda: state.is_loaded, state.options.timeout))
         is_stale = not state.is_loaded or state.is_behind() or state.transport.is_inherited
         if is_stale and self._warned_for != state.synced_at:
@@ -322,6 +333,7 @@ class Mirror(Mapping[str, Any]):
             client=self._current_session,
             inherited=parent.entries,
         )
+        state.has_opened_empty = parent.has_opened_empty and not parent.is_loaded
         # Of several threads, only one starts its stream. A mutex might have been inherited locked.
         self._state = self._reopened.setdefault(os.getpid(), state)
         if self._state is state:

@@ -5,12 +5,13 @@ from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
 from itertools import filterfalse
 from typing import TypeVar
+from weakref import WeakValueDictionary
 
 from ._admission import Admission, Ticket
 from ._batcher import Batcher, Submission
 from ._deadline import Deadline, align_deadlines
-from ._errors import closed_error
-from ._fairness import LockUse, RecentKeys, Turns, UpdatePacing
+from ._errors import KvorumError, closed_error
+from ._fairness import LockUse, OnceCallers, RecentKeys, Turns, UpdatePacing
 from ._key_order import KeyOrder
 from ._operations import Operation, outcome_of
 from ._request import Request
@@ -27,6 +28,8 @@ T = TypeVar("T")
 _MAX_URGENT_CALLS = 32
 _DEFAULT_CONNECTIONS = 32
 _LONGEST_WAIT_IN_HANDLER = 2.5
+# How long a cleanup may delay an interrupt or a cancellation.
+_CLEANUP_WAIT = 1
 
 
 class Session:
@@ -41,6 +44,7 @@ class Session:
         self.update_pacing = RecentKeys(self.transport, UpdatePacing)
         self.lock_turns = Turns(self.transport)
         self.lock_use = RecentKeys(self.transport, LockUse)
+        self.once_callers: WeakValueDictionary[str, OnceCallers] = WeakValueDictionary()
         self.spare_renewer = SpareRenewer(self.transport)
         self._admission = Admission(settings.connections + settings.wait_queue)
         self._batcher = Batcher(self.transport, max_calls=settings.connections)
@@ -77,14 +81,18 @@ class Session:
                 with self.transport.mutex:
                     self._admission.enter(ticket)
             result = await call()
-            self._leave(ticket)
+            self.leave(ticket)
         except BaseException:
             # Unlike `finally`, this also completes a cleanup that was itself interrupted.
-            self._leave(ticket)
+            self.leave(ticket)
             raise
         return result
 
-    def _leave(self, ticket: Ticket) -> None:
+    def delay_close(self, ticket: Ticket) -> None:
+        """Makes close() wait until the ticket leaves. It takes no place in the wait queue."""
+        self._in_flight.add(ticket)
+
+    def leave(self, ticket: Ticket) -> None:
         with self.transport.mutex:
             self._admission.leave(ticket)
         self._in_flight.discard(ticket)
@@ -93,16 +101,33 @@ class Session:
             if self._stops_when_idle and not self._in_flight:
                 self.stop()
 
-    def spawn_cleanup(self, work: Work) -> bool:
-        """Starts background work for which close() waits, and returns whether it could."""
+    async def clean_up(self, work: Work, cause: BaseException, *, then: Work | None = None) -> bool:
+        """Works in the background, where no further interrupt can stop that.
+
+        Waits a moment for `work`, while close() also waits for `then`. Returns whether they began.
+        """
+        has_worked = False
+        worked = Condition(self.runtime)
+
+        async def run() -> None:
+            nonlocal has_worked
+            await work()
+            has_worked = True
+            worked.notify_all()
+            if then:
+                await then()
+
         ticket = Ticket()
-        self._in_flight.add(ticket)
-        if self.runtime.spawn(
-            lambda: self.admit(work, ticket, is_urgent=True), name="kvorum-cleanup"
+        self.delay_close(ticket)
+        if not self.runtime.spawn(
+            lambda: self.admit(run, ticket, is_urgent=True), name="kvorum-cleanup"
         ):
-            return True
-        self._leave(ticket)
-        return False
+            self.leave(ticket)
+            return False
+        # An interrupt often ends the process. A coroutine that is being destroyed cannot wait.
+        if not isinstance(cause, (KvorumError, GeneratorExit)):
+            await worked.wait_for(lambda: has_worked, now() + _CLEANUP_WAIT)
+        return True
 
     async def call(self, operation: Operation, timeout: float) -> Entry | None:
         """Admits and runs one operation."""

@@ -162,12 +162,21 @@ class Stream:
         if not self._transport.is_inherited:
             self._transport.runtime.call_threadsafe(self._wake)
 
-    async def open(self, is_ready: Callable[[], bool], timeout: float) -> None:
-        """Starts, and waits for the subscriber to be ready. Stops again if that fails."""
+    async def open(
+        self, is_ready: Callable[[], bool], timeout: float, *, optional: bool = False
+    ) -> None:
+        """Starts, and waits for the subscriber to be ready.
+
+        Stops and raises if that fails, except that an optional stream outlasts an outage.
+        """
         try:
             self.start()
-            if not await self.wait_for(is_ready, timeout):
-                raise self.failure or (closed_error() if self.has_ended() else self._last_problem)
+            if await self.wait_for(is_ready, timeout):
+                return
+            if self.failure or self.has_ended():
+                raise self.failure or closed_error()
+            if not optional or not isinstance(self._last_problem, UnavailableError):
+                raise self._last_problem
         except BaseException:
             self.stop()
             raise

@@ -99,6 +99,18 @@ def test_an_interrupted_lock_is_released_or_at_least_not_renewed(
     }
 
 
+def test_an_interrupted_once_frees_its_key_or_stores_its_result(mock: Mock) -> None:
+    def work(key: str) -> None:
+        kv.once(key, lambda: charged.add(key))
+
+    charged: set[str] = set()
+    node = mock("store")
+    with Kvorum(node.url, timeout=LONG) as kv:
+        list(at_each_point(work, lambda _: interrupt()))
+    states = {key: entry["value"]["once"] for key, entry in node.stored.items()}
+    assert states == dict.fromkeys(charged, "done")
+
+
 def test_a_finalizer_can_write_the_key_of_the_call_that_it_interrupts(mock: Mock) -> None:
     node = mock("store")
     with Kvorum(node.url, timeout=LONG) as kv:

@@ -25,6 +25,7 @@ from kvorum import (
     LockHeldError,
     Operation,
     RejectedError,
+    ResultNotStoredError,
     SiblingsError,
     UnavailableError,
 )
@@ -356,6 +357,7 @@ def test_tls_tokens_and_certificates(key: str) -> None:
     ) as kv:
         assert kv.add("app/" + key) == 1 and kv.mirror("app/" + key)["app/" + key] == 1
         assert pytest.raises(RejectedError, kv.put, key, 1).value.code == "forbidden"
+        assert kv.once("app/once/" + key, lambda: 1) == 1
         assert pytest.raises(RejectedError, kv.watch, key).value.code == "forbidden"
     certificate = files / "client-shop.pem", files / "client-shop-key.pem"
     with Kvorum(node, authorities=files / "ca.pem", certificate=certificate, timeout=LONG) as kv:
@@ -363,6 +365,7 @@ def test_tls_tokens_and_certificates(key: str) -> None:
     with Kvorum(node, authorities=files / "ca.pem", token="wrong", timeout=LONG) as kv:
         assert pytest.raises(RejectedError, kv.put, key, 1).value.code == "unauthenticated"
         assert pytest.raises(RejectedError, kv.mirror, key).value.code == "unauthenticated"
+        pytest.raises(RejectedError, kv.mirror, key, optional=True)
     with Kvorum("https://" + node, timeout=LONG) as kv:
         pytest.raises(UnavailableError, kv.put, key, 1).match("certificate")
     pytest.raises(ValueError, Kvorum, node, authorities=files / "token").match("PEM")
@@ -428,3 +431,51 @@ def test_large_values_travel_over_tls(key: str) -> None:
     with Kvorum(node, **settings) as kv:
         kv.put("app/" + key, value)
         assert kv.get("app/" + key) == value == asyncio.run(read())
+
+
+def test_concurrent_callers_of_once_run_each_function_once(nodes: str, key: str) -> None:
+    async def pay_all(endpoint: str) -> Any:
+        async with AsyncKvorum(endpoint, timeout=LONG) as kv:
+            return await asyncio.gather(
+                *[kv.once(f"{key}{number % 20}", unused.pop) for number in range(60)]
+            )
+
+    async def main() -> Any:
+        return await asyncio.gather(*map(pay_all, nodes.split()))
+
+    unused = list(range(20))
+    first, second, third = asyncio.run(main())
+    assert first == second == third == first[:20] * 3 and not unused
+
+
+def test_a_result_beyond_the_nodes_limit_is_not_made_again(kv: Kvorum, key: str) -> None:
+    large = "x" * (2 << 20)
+    assert pytest.raises(ResultNotStoredError, kv.once, key, lambda: large).value.result == large
+    assert not pytest.raises(ResultNotStoredError, kv.once, key, lambda: 1).value.has_result
+
+
+def test_once_takes_over_from_a_killed_and_a_paused_runner(
+    kv: Kvorum, nodes: str, key: str
+) -> None:
+    def start(name: str) -> subprocess.Popen[str]:
+        command = [sys.executable, "-c", code, nodes, key + name, name]
+        return subprocess.Popen(command, stdout=subprocess.PIPE, text=True)
+
+    code = f"""
+import signal, sys, kvorum
+def charge():
+    signal.raise_signal(signal.Signals[sys.argv[3]])
+    return "late"
+print(kvorum.Kvorum(sys.argv[1], timeout={LONG}).once(sys.argv[2], charge, lease=2, margin=0))
+"""
+    with start("SIGKILL") as killed, start("SIGSTOP") as paused:
+        try:
+            assert killed.wait(LONG) == -signal.SIGKILL
+            assert os.WIFSTOPPED(os.waitpid(paused.pid, os.WUNTRACED)[1])
+            assert kv.once(key + "SIGKILL", lambda: "next") == "next"
+            assert kv.once(key + "SIGSTOP", lambda: "next") == "next"
+            paused.send_signal(signal.SIGCONT)
+            assert paused.communicate(timeout=LONG)[0] == "next\n"
+        finally:
+            paused.kill()
+    assert kv.get(key + "SIGSTOP")["result"] == "next"

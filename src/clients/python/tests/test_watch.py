@@ -1,7 +1,7 @@
 """Event streams, against mock nodes."""
 
 import pytest
-from conftest import LONG, Mock, event, problem, until
+from conftest import LONG, Connect, Mock, event, problem, until
 
 from kvorum import Entry, Kvorum, MirrorStatus, RejectedError, UnavailableError
 from kvorum._events import EventParser
@@ -158,3 +158,27 @@ def test_reading_a_mirror_that_is_far_behind_warns_once(
         monkeypatch.setattr("kvorum._mirror.now", lambda: float("inf"))
         assert mirror["a"] == mirror.get("a") == 1
     assert caplog.text.count("may serve old values") == 1
+
+
+def test_an_optional_mirror_opens_empty_in_an_outage_and_fills_later(
+    mock: Mock, connect: Connect
+) -> None:
+    node = mock()
+    node.send(503)
+    heard: list[object] = []
+    flags = connect(node.url).mirror(
+        optional=True,
+        timeout=0.05,
+        on_change=lambda key, _: heard.append(key),
+        on_status=lambda status: heard.append(status.is_current),
+    )
+    assert flags.get("a", "default") == "default" and not flags.is_current()
+    node.send(event("resync", id="1"), put("a"), event("synced", id="2"))
+    until(lambda: heard == ["a", True])
+    assert dict(flags) == {"a": 1} and flags.is_current()
+
+
+def test_an_optional_mirror_still_raises_a_refusal(mock: Mock, connect: Connect) -> None:
+    node = mock()
+    node.send(414)
+    pytest.raises(RejectedError, connect(node.url).mirror, optional=True)
