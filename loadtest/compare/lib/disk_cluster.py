@@ -117,7 +117,7 @@ class DiskCluster(Kvorum3):
         if rest:
             self.until_rest(meter)
 
-    def start_node(self, index: int, settings: Sequence[str] = ()) -> None:
+    def start_node(self, index: int, settings: Sequence[str] = (), flags: Sequence[str] = ()) -> None:
         directory = self.data(index).parent
         directory.mkdir(exist_ok=True)
         addresses = [f"127.0.0.1:{port}" for port in self.ports]
@@ -129,6 +129,7 @@ class DiskCluster(Kvorum3):
             peers = ",".join(f"{self.node(peer)}={addresses[peer]}" for peer in FOUNDERS if peer != index)
             command += ["--peers", peers, "--n", 3, "--w", 2, "--r", 2, "--set", "cluster.founders=all"]
         command += [f"--set={setting}" for setting in settings]
+        command += flags
         self.members[index] = Server(self.node(index), self.cgroups[index].around(command), directory)
         self.run(self.members[index])
 
@@ -138,6 +139,16 @@ class DiskCluster(Kvorum3):
         self.servers.remove(server)
         server.kill()
         shutil.rmtree(self.data(index))
+
+    def damage(self, index: int) -> None:
+        """Stops a node, and flips a bit in the middle of its largest table file."""
+        server = self.members.pop(index)
+        self.servers.remove(server)
+        server.stop(PATIENCE_SECONDS)
+        largest = max(self.data(index).glob("table-*/*.sst"), key=lambda path: path.stat().st_size)
+        middle = largest.stat().st_size // 2
+        with largest.open("r+b") as file:
+            os.pwrite(file.fileno(), bytes([os.pread(file.fileno(), 1, middle)[0] ^ 1]), middle)
 
     def launcher(self) -> list[Any]:
         """The nodes' Java, with the flags that the launcher gives each command. Neither build gets a class archive."""

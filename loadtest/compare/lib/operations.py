@@ -1,4 +1,4 @@
-"""What it costs to operate disk nodes: a rebuild, a join, its cleanup, a leave, backups, a mass delete and a restore."""
+"""What it costs to operate disk nodes: a salvage, a rebuild, a join, its cleanup, a leave, backups, a mass delete and a restore."""
 
 import contextlib
 import dataclasses
@@ -28,6 +28,7 @@ SUBJECTS = [KVORUM, replacement.Replaced.name]
 # In the order of a run, each with the row that it builds on. A join cannot be had without its cleanup.
 ROWS = {
     "copy": None,
+    "salvage": None,
     "rebuild": None,
     "join": None,
     "cleanup": "join",
@@ -117,6 +118,7 @@ class Trial:
     def steps(self) -> dict[str, Callable[[], None]]:
         return {
             "copy": self.copy,
+            "salvage": self.salvage,
             "rebuild": self.rebuild,
             "join": self.join_and_clean_up,
             "leave": self.leave,
@@ -152,6 +154,21 @@ class Trial:
             raise Failure(f"the copy of the table in {source} differs")
         shutil.rmtree(target)
         evict(source / file for file in files)
+
+    def salvage(self) -> None:
+        cluster = self.cluster
+        with self.beside_application():
+            cluster.damage(REBUILT)
+            meter = cluster.meter()
+            cluster.start_node(REBUILT, flags=["--salvage"])
+            done = meter.until("the salvage", lambda: cluster.serves(REBUILT))
+            reading = cluster.until_rest(meter)
+        damaged = list(cluster.data(REBUILT).glob("table-*.damaged-*"))
+        if not damaged:
+            raise Failure(f"{cluster.node(REBUILT)} did not find the flipped bit")
+        self.note("salvage", reading.figures(done))
+        cluster.compare([REBUILT], self.all, self.other_keys)
+        shutil.rmtree(damaged[0])
 
     def rebuild(self) -> None:
         cluster = self.cluster

@@ -70,6 +70,8 @@ class Figures:
         others = {"a plain copy": ours.get("copy"), "Cassandra's replacement": subjects[CASSANDRA].get("rebuild")}
         lines = [[name, *ratios(ours["rebuild"], row)] for name, row in others.items() if row and "rebuild" in ours]
         show(f"The rebuild of {KVORUM} divided by", headers, lines)
+        if {"salvage", "rebuild"} <= ours.keys():
+            show(f"The salvage of {KVORUM} divided by", headers, [["its rebuild", *ratios(ours["salvage"], ours["rebuild"])]])
         for size in sorted({row["data_mib"] for row in self.saved()} - {mib}):
             small, large = (self.latest(KVORUM, each) for each in sorted((size, mib)))
             lines = [[name, *ratios(row, small[name])] for name, row in large.items() if name in small]
