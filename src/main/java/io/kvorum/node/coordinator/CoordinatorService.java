@@ -307,6 +307,11 @@ public final class CoordinatorService {
         return views;
     }
 
+    /** See {@link RangeTransfer#damagedSources}. */
+    public List<String> damagedSources() {
+        return transfer.damagedSources();
+    }
+
     public Repair repair() {
         return repair;
     }

@@ -185,11 +185,29 @@ public final class DiskStore implements Store {
 
     /**
      * Calls {@link #merge} for each record while the readers prefetch the old records. Sequential cold reads would take
-     * minutes.
+     * minutes. New records in key order, as a salvage brings them, need no lookups and only one batch.
      */
     public void mergeAll(List<Record> records, ConflictPolicy policy) {
+        if (areNewAndAscending(records)) {
+            List<Table.Row> batch = new ArrayList<>();
+            for (Record record : records) {
+                change(record.key(), null, record, batch);
+                cache.forget(record.key());
+            }
+            apply(batch);
+            return;
+        }
         prefetcher.readAhead(records.stream().map(Record::key).distinct().toList());
         records.forEach(record -> merge(record, policy));
+    }
+
+    private boolean areNewAndAscending(List<Record> records) {
+        List<String> keys = records.stream().map(Record::key).toList();
+        if (!KeyRun.among(keys).equals(List.of(keys))) {
+            return false;
+        }
+        byte[] end = Table.after(Rows.record(keys.get(keys.size() - 1)));
+        return call(() -> new Slice(table).rows(Rows.record(keys.get(0)), end, (row, line) -> false)) == null;
     }
 
     /**

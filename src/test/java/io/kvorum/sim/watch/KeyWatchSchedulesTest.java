@@ -88,6 +88,22 @@ class KeyWatchSchedulesTest {
     }
 
     @Test
+    void key_in_a_bad_block_is_followed_at_the_damaged_node() {
+        Tuning onDisk = new Tuning(BusyThresholds.DEFAULT, 0, Tuning.AMPLE_MEMORY, 100, ScanLimits.DEFAULT);
+        use(new WatchScript(SimSettings.of(3), new JsonObject(), onDisk));
+        script.writeAll(1, KEY, PUT);
+        // Reading other keys empties the cache.
+        IntStream.range(0, 20).forEach(i -> script.node(1).storedRecord("other" + i));
+        script.node(1).process().table().damage(row -> row[0] == 'r');
+
+        List<SimFollower> followers = List.of(follow(KEY, 1), script.follow(1));
+        followers.forEach(follower -> script.awaitMirrored(follower, KEY, 1));
+        script.write(2, KEY, PUT);
+
+        followers.forEach(follower -> assertThat(script.changes(follower, 500)).containsExactly("put a/key=2"));
+    }
+
+    @Test
     void watch_of_a_key_ends_when_two_of_its_replicas_are_dead() {
         start(6, 0);
         SimFollower follower = follow(KEY, replicas.get(0));

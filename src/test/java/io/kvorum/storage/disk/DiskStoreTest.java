@@ -22,6 +22,7 @@ import io.kvorum.testing.Rings;
 import io.kvorum.testing.SimTable;
 import io.kvorum.testing.SimTables;
 import io.kvorum.testing.Versions;
+import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Level;
 import io.kvorum.version.Record;
@@ -59,6 +60,22 @@ class DiskStoreTest {
     private List<String> adjacent(long maxBytes, String... keys) throws IOException {
         return new KeyRun(List.of(keys), maxBytes)
                 .records(table).stream().map(Record::key).toList();
+    }
+
+    @Test
+    void ascending_records_are_merged_with_one_that_is_stored_among_them() {
+        List<Record> ascending = records(200, "a", "old").subList(100, 200);
+        Record newer = Versions.first("k199", "b", 9, "new");
+        store.put(newer);
+        assertThat(store.get("k100")).isNull();
+
+        store.mergeAll(ascending.subList(0, 50), ConflictPolicy.LWW);
+        store.mergeAll(ascending.subList(50, 100), ConflictPolicy.LWW);
+
+        assertThat(store.size()).isEqualTo(100);
+        assertThat(store.get("k100")).isEqualTo(ascending.get(0));
+        assertThat(store.get("k199").versioned().values())
+                .isEqualTo(newer.versioned().values());
     }
 
     @Test
