@@ -131,8 +131,8 @@ var Deferred = class {
   resolve = () => {
   };
   /** @type {Promise<T>} */
-  promise = new Promise((resolve2) => {
-    this.resolve = resolve2;
+  promise = new Promise((resolve3) => {
+    this.resolve = resolve3;
   });
 };
 var abortListeners = /* @__PURE__ */ new WeakMap();
@@ -780,6 +780,11 @@ var Endpoint = class {
   isSick = false;
   isBeingProbed = false;
   respondedAt = -Infinity;
+  /**
+   * When the first request since the last response was sent, even if its caller has given up.
+   * @type {number | undefined}
+   */
+  silentSince;
   probedAt = -Infinity;
   overloadedAt = -Infinity;
   #avoidedUntil = -Infinity;
@@ -801,6 +806,7 @@ var Endpoint = class {
   }
   recordResponse() {
     this.respondedAt = now();
+    this.silentSince = void 0;
     this.isUnresponsive = false;
   }
   /** @param {number} latency */
@@ -873,6 +879,11 @@ var Exchange = class {
     this.#pending?.abort();
     this.#pending = void 0;
   }
+  /** Lets the process exit while the request is open. Returns false if the transport cannot. */
+  unref() {
+    this.#pending?.unref?.();
+    return Boolean(this.#pending?.unref);
+  }
   /**
    * Any response will do, because not every proxy forwards probes. A server error comes from a
    * proxy whose node is gone.
@@ -922,6 +933,7 @@ var Exchange = class {
     if (this.isClosed) throw new ConnectionError("the request was aborted");
     const sentAt = now();
     this.activeAt = sentAt;
+    this.endpoint.silentSince ??= sentAt;
     try {
       this.#pending = this.#cluster.transport.send(this.endpoint.url + path, request);
       this.#response = await this.#pending.response;
@@ -966,11 +978,18 @@ function isConnectFailure(error) {
 }
 
 // src/health.js
+var REVIEW_INTERVAL = 50;
+var PROBE_INTERVAL = 250;
 var RECOVERY_INTERVAL = 1e3;
 var MIN_PROBE_TIMEOUT = 1e3;
 var COMPARED_ENDPOINTS = 2;
 var HealthChecks = class {
   #cluster;
+  /**
+   * The endpoints whose silence has a review scheduled.
+   * @type {Set<Endpoint>}
+   */
+  #monitored = /* @__PURE__ */ new Set();
   /** @param {import('./cluster.js').Cluster} cluster */
   constructor(cluster) {
     this.#cluster = cluster;
@@ -979,6 +998,22 @@ var HealthChecks = class {
     for (const endpoint of this.#cluster.endpoints) {
       if (endpoint.isUnresponsive || endpoint.isSick) this.#probeIfDue(endpoint, RECOVERY_INTERVAL);
     }
+  }
+  /**
+   * Goes on reviewing an endpoint after its callers have given up, until it responds or counts as
+   * unresponsive. No call with a short deadline lives long enough to find that out.
+   * @param {Endpoint} endpoint
+   */
+  monitorSilence(endpoint) {
+    const { silentSince, isUnresponsive, latencyLimit } = endpoint;
+    if (silentSince === void 0 || isUnresponsive || this.#monitored.has(endpoint)) return;
+    this.#monitored.add(endpoint);
+    this.#cluster.schedule(REVIEW_INTERVAL, () => {
+      this.#monitored.delete(endpoint);
+      if (endpoint.silentSince !== silentSince) return;
+      if (now() - silentSince >= latencyLimit / 2) this.suspect(endpoint, PROBE_INTERVAL);
+      this.monitorSilence(endpoint);
+    });
   }
   /**
    * Is called regularly while a request waits for the endpoint. The endpoint counts as unresponsive
@@ -1021,6 +1056,7 @@ var HealthChecks = class {
 };
 
 // src/retries.js
+var OVERDUE_FACTOR = 2.5;
 var FULL_CODES = ["disk_full", "memory_full"];
 var OVERLOAD_CODES = ["overloaded", ...FULL_CODES];
 var STARTING_CODES = ["not_ready", "voters_unavailable"];
@@ -1087,7 +1123,7 @@ var RetryPolicy = class {
     const target = healthiest(hasUntried ? this.#untried : this.#endpoints);
     const isFailover = target.rank < endpoint.rank && (hasUntried || endpoint.isUnresponsive);
     if (!isFailover) {
-      const limit = 2.5 * endpoint.latencyLimit * 2 ** this.#hedges + attempt.slowUploadTime;
+      const limit = OVERDUE_FACTOR * endpoint.latencyLimit * 2 ** this.#hedges + attempt.slowUploadTime;
       if (attempt.idleTime() < limit || !hasTime || !this.#budget.tryWithdraw()) return void 0;
       this.#hedges++;
     }
@@ -1100,7 +1136,7 @@ var RetryPolicy = class {
    * @param {Attempt} attempt
    * @param {object} state
    * @param {KvorumError[]} state.errors why calls are still pending
-   * @param {boolean} state.isUndecided whether a write is in doubt, or an attempt still open
+   * @param {boolean} state.isUndecided whether a write or an address is in doubt, or an attempt open
    * @returns {{ delay: number, choose(): Endpoint | undefined } | undefined}
    */
   retry(attempt, { errors, isUndecided }) {
@@ -1246,6 +1282,8 @@ var Cluster = class {
   healthChecks = new HealthChecks(this);
   /** How long the last large request waited for its response to begin. */
   lastUploadTime = 0;
+  /** How many attempts are still open although their callers have given up. */
+  abandonedAttempts = 0;
   /**
    * @param {string[]} urls
    * @param {ReturnType<typeof import('./settings.js').resolveSettings>} settings
@@ -1732,6 +1770,8 @@ var FAST_BYTES_PER_MILLI = 2e3;
 var SLOW_BYTES_PER_MILLI = 64;
 var WINDOW_PER_ITEM = 2;
 var TIME_PROBE_INTERVAL = 5e3;
+var MAX_ABANDONED_ATTEMPTS = 256;
+var MAX_ABANDONED_BYTES = 64 * 1024;
 var Attempt = class {
   /** @type {Map<Call, KvorumError>} */
   errors = /* @__PURE__ */ new Map();
@@ -1746,6 +1786,9 @@ var Attempt = class {
   #options;
   #exchange;
   #path;
+  #ended = new Deferred();
+  /** False for a large upload, and for a write without an id, which could undo a later one. */
+  #mayOutliveCalls = true;
   /**
    * The calls of each item without a result, by the item's number.
    * @type {Map<number, Call[]>}
@@ -1774,6 +1817,23 @@ var Attempt = class {
   close() {
     this.#exchange.close();
   }
+  /**
+   * Closes an attempt whose callers have given up, but only once it has ended or is overdue. A
+   * deadline that is too short for a healthy node would otherwise cost a connection per call.
+   */
+  async abandon() {
+    const cluster = this.#cluster;
+    cluster.healthChecks.monitorSilence(this.endpoint);
+    const hasRoom = cluster.abandonedAttempts < MAX_ABANDONED_ATTEMPTS;
+    if (hasRoom && this.#mayOutliveCalls && this.#exchange.unref()) {
+      cluster.abandonedAttempts++;
+      const timeout = OVERDUE_FACTOR * this.endpoint.latencyLimit - this.idleTime();
+      const hasEnded = await wait(this.#ended.promise, timeout, { ref: false });
+      cluster.abandonedAttempts--;
+      if (!hasEnded && this.#exchange.status === 0) this.endpoint.avoid();
+    }
+    this.close();
+  }
   async run() {
     try {
       if (this.#needsProbe()) await this.#probe();
@@ -1783,6 +1843,8 @@ var Attempt = class {
     } catch (error) {
       if (!(error instanceof ConnectionError || error instanceof RejectedError)) throw error;
       if (!this.#exchange.isClosed) this.#failWithoutResponse(error);
+    } finally {
+      this.#ended.resolve();
     }
   }
   /** A write needs the cluster's time, and would have an unknown outcome at a frozen node. */
@@ -1815,6 +1877,7 @@ var Attempt = class {
     const uploadTime = this.#uploadTime({ bytes, timeout, rate: FAST_BYTES_PER_MILLI });
     const window = this.endpoint.latencyLimit + WINDOW_PER_ITEM * calls.length + uploadTime;
     const body = calls.map((call) => this.#toLine(call, window)).join("");
+    this.#mayOutliveCalls = bytes <= MAX_ABANDONED_BYTES && calls.every(({ write }) => !write || write.canRepeat);
     const headers = { ...BATCH_HEADERS, ...this.#options.headers };
     if (calls.length > 1) headers["X-Kvorum-Order"] = "any";
     const sentAt = now();
@@ -1943,8 +2006,6 @@ var Attempt = class {
 
 // src/batch.js
 var MAX_OPEN_ATTEMPTS = 3;
-var REVIEW_INTERVAL = 50;
-var PROBE_INTERVAL = 250;
 var MIN_ATTEMPT_TIME = 500;
 var Batch = class _Batch {
   servedAt = -Infinity;
@@ -1961,6 +2022,8 @@ var Batch = class _Batch {
    */
   #failures = /* @__PURE__ */ new Map();
   #hasRefreshedToken = false;
+  /** Whether the last call to leave had timed out, failed or was aborted. */
+  #isAbandoned = false;
   #wake = () => {
   };
   /**
@@ -1988,12 +2051,16 @@ var Batch = class _Batch {
       this.#failAll(error);
     }
     for (const call of this.#pending) call.giveUp();
-    for (const attempt of this.#open) attempt.close();
+    for (const attempt of this.#open) {
+      if (this.#isAbandoned) void attempt.abandon();
+      else attempt.close();
+    }
     this.#listener.releaseConnection();
   }
   /** @param {Call} call */
   remove(call) {
     this.#pending.delete(call);
+    this.#isAbandoned = !call.wasServed;
     if (call.wasServed) this.#recordServed();
     if (this.size === 0) this.#wake();
   }
@@ -2111,7 +2178,8 @@ var Batch = class _Batch {
    * @param {KvorumError[]} errors
    */
   async #retry(attempt, errors) {
-    const isUndecided = this.#open.size > 0 || this.#writes().some((write) => write.isInDoubt);
+    const mayHaveMoved2 = !attempt.isSent && this.#cluster.transport.mayHaveMoved?.(attempt.endpoint.url);
+    const isUndecided = mayHaveMoved2 || this.#open.size > 0 || this.#writes().some((write) => write.isInDoubt);
     const plan = this.#policy.retry(attempt, { errors, isUndecided });
     if (plan?.delay) {
       await this.#waitFor({ timeout: plan.delay });
@@ -2166,12 +2234,12 @@ var Batch = class _Batch {
    * @returns {Promise<void>}
    */
   #waitFor({ condition, timeout = Infinity }) {
-    return new Promise((resolve2) => {
-      const cancelTimer = startTimer(timeout, resolve2);
+    return new Promise((resolve3) => {
+      const cancelTimer = startTimer(timeout, resolve3);
       this.#wake = () => {
         if (this.size > 0 && !condition?.()) return;
         cancelTimer();
-        resolve2();
+        resolve3();
       };
       this.#wake();
     });
@@ -3077,7 +3145,7 @@ var FencedLock = class {
    */
   lost() {
     const { signal } = this;
-    return new Promise((resolve2) => onAbort(signal, () => resolve2(signal.reason.message)));
+    return new Promise((resolve3) => onAbort(signal, () => resolve3(signal.reason.message)));
   }
   /** Releases the lock. A failure is only logged, and the lock then expires. */
   close() {
@@ -3642,7 +3710,7 @@ function toProblem(error, url) {
 }
 
 // src/mirror.js
-var MIRROR_OPTIONS = ["onChange", "onStatus", "maxBytes", "timeout", "signal"];
+var MIRROR_OPTIONS = ["onChange", "onStatus", "maxBytes", "optional", "timeout", "signal"];
 var DEFAULT_MAX_BYTES = 256 * 1024 * 1024;
 var ENTRY_OVERHEAD_BYTES = 600;
 var BYTES_PER_JSON_CHARACTER = 8;
@@ -3694,6 +3762,19 @@ var Mirror = class _Mirror {
       subscription.stop(error);
       throw error;
     }
+  }
+  /**
+   * Returns an empty mirror, which loads its keys as changes once the outage is over.
+   * @param {Subscription} subscription
+   * @param {MirrorOptions} options
+   * @param {Error} outage
+   */
+  static openEmpty(subscription, options, outage) {
+    const mirror = new _Mirror(subscription, options);
+    mirror.#status = stale(outage.message);
+    mirror.#isLoaded = true;
+    void mirror.#keepCurrent();
+    return mirror;
   }
   get size() {
     return this.#entries.size;
@@ -4761,11 +4842,17 @@ var Kvorum = class {
    * @returns {Promise<Mirror<T>>}
    */
   async mirror(prefix = "", options = {}) {
-    const { timeout, signal } = checkOptions(options, MIRROR_OPTIONS);
-    const subscription = this.#subscribe(prefix, { state: true, timeout, signal });
-    const mirror = await Mirror.open(subscription, options);
-    if (mirror.size === 0) this.#warnIfPattern(prefix);
-    return mirror;
+    const { timeout, signal, optional } = checkOptions(options, MIRROR_OPTIONS);
+    const isOptional = checkFlag("optional", optional);
+    const subscribe = () => this.#subscribe(prefix, { state: true, timeout, signal });
+    try {
+      const mirror = await Mirror.open(subscribe(), options);
+      if (mirror.size === 0) this.#warnIfPattern(prefix);
+      return mirror;
+    } catch (error) {
+      if (!isOptional || !isTransient(error) || signal?.aborted) throw error;
+      return Mirror.openEmpty(subscribe(), options, error);
+    }
   }
   /**
    * Acquires the lock in the key lock:NAME. Throws LockHeldError if it is still held after
@@ -4924,22 +5011,94 @@ var import_node_http = __toESM(require("node:http"), 1);
 var import_node_https = __toESM(require("node:https"), 1);
 var import_node_url = require("node:url");
 
-// src/node/addresses.js
+// src/node/resolver.js
 var import_node_dns = __toESM(require("node:dns"), 1);
+var SLOW_LOOKUP = 50;
+var SLOW_MEMORY = 3e4;
+var MAX_HOSTS = 1024;
+var Host = class {
+  /** Until when connections do not wait for a lookup at all, because the last one was slow. */
+  #slowUntil = 0;
+  /** @type {{ answer: Promise<Answer>, isPrompt: Promise<boolean> } | undefined} */
+  #pending;
+  /**
+   * The last addresses. They outlast a failing name server, but not the deletion of the name.
+   * @type {Answer | undefined}
+   */
+  #last;
+  /** A slow lookup is followed by an equally long pause, which leaves Node's threads to others. */
+  #pausedUntil = 0;
+  /** Whether the latest connection got the last answer instead of a fresh one. */
+  isUnconfirmed = false;
+  #name;
+  /**
+   * @param {string} name
+   * @param {dns.LookupOptions} options
+   */
+  constructor(name, options) {
+    this.#name = name;
+    this.options = options;
+  }
+  async resolve() {
+    if (!this.#last || now() >= this.#pausedUntil) {
+      const { answer, isPrompt } = this.#pending ??= this.#start();
+      if (now() >= this.#slowUntil && await isPrompt || !this.#last) {
+        this.isUnconfirmed = false;
+        return answer;
+      }
+    }
+    this.isUnconfirmed = true;
+    return this.#last;
+  }
+  #start() {
+    const startedAt = now();
+    const lookup = lookUp(this.#name, this.options);
+    const isPrompt = wait(lookup, SLOW_LOOKUP, { ref: false });
+    const answer = lookup.then(async (fresh) => {
+      const isSlow = !await isPrompt;
+      this.#slowUntil = isSlow ? now() + SLOW_MEMORY : 0;
+      this.#pausedUntil = isSlow ? now() + (now() - startedAt) : 0;
+      this.#pending = void 0;
+      if (!fresh.error) this.#last = fresh;
+      else if (fresh.error.code === "ENOTFOUND") this.#last = void 0;
+      return this.#last ?? fresh;
+    });
+    return { answer, isPrompt };
+  }
+};
+var hosts = /* @__PURE__ */ new Map();
+function resolve2(name, options) {
+  let host = hosts.get(name);
+  if (!host || host.options.all !== options.all) host = new Host(name, options);
+  hosts.delete(name);
+  hosts.set(name, host);
+  const [leastRecent] = hosts.keys();
+  if (hosts.size > MAX_HOSTS) hosts.delete(leastRecent);
+  return host.resolve();
+}
+function mayHaveMoved(name) {
+  return hosts.get(name)?.isUnconfirmed ?? false;
+}
+function lookUp(name, options) {
+  return new Promise((resolve3) => {
+    import_node_dns.default.lookup(name, options, (error, found, family) => resolve3({ error, found, family }));
+  }).catch((error) => ({ error, found: [] }));
+}
+
+// src/node/addresses.js
 var MAX_FAILED = 64;
 var AddressOrder = class {
   /** @type {string[]} each as "address port", the most recent failure last */
   #failed = [];
   /**
    * @param {unknown} port
-   * @returns {import('node:net').LookupFunction | undefined} undefined for the system's order
+   * @returns {import('node:net').LookupFunction}
    */
   lookup(port) {
-    if (this.#failed.length === 0) return void 0;
     const rank = (address) => this.#failed.indexOf(`${address} ${port}`);
-    return (hostname, options, callback) => import_node_dns.default.lookup(hostname, options, (error, found, family) => {
-      if (Array.isArray(found)) found.sort((a, b) => rank(a.address) - rank(b.address));
-      callback(error, found, family);
+    return (hostname, options, callback) => void resolve2(hostname, options).then(({ error, found, family }) => {
+      const sorted = Array.isArray(found) ? [...found].sort((a, b) => rank(a.address) - rank(b.address)) : found;
+      callback(error, sorted, family);
     });
   }
   /**
@@ -5039,12 +5198,16 @@ var NodeTransport = class {
       if (request.socket) lastUsers.set(request.socket, this);
     });
     if (!request.reusedSocket) this.#addresses.observe(request, port);
-    const response = new Promise((resolve2, reject) => {
-      request.on("response", (message) => resolve2(new NodeResponse(message)));
+    const response = new Promise((resolve3, reject) => {
+      request.on("response", (message) => resolve3(new NodeResponse(message)));
       request.on("error", reject);
     });
     request.end(body);
-    return { response, abort: () => request.destroy() };
+    return { response, abort: () => request.destroy(), unref: () => unref(request) };
+  }
+  /** @param {string} url */
+  mayHaveMoved(url) {
+    return URL.canParse(url) && mayHaveMoved(new URL(url).hostname);
   }
   /** @param {string} url */
   usesHook(url) {
@@ -5071,8 +5234,13 @@ var NodeTransport = class {
     return this.#lastTarget;
   }
 };
+function unref(request) {
+  if (request.destroyed) return;
+  if (request.socket) request.socket.unref();
+  else request.once("socket", (socket) => socket.unref());
+}
 function destroy(stream) {
-  return new Promise((resolve2) => stream.once("close", resolve2).destroy());
+  return new Promise((resolve3) => stream.once("close", resolve3).destroy());
 }
 var NodeResponse = class {
   #message;
@@ -5107,8 +5275,8 @@ var NodeResponse = class {
     while (this.#chunks.length === 0 && !this.#message.readableEnded) {
       if (this.#error) throw this.#error;
       this.#message.resume();
-      await new Promise((resolve2) => {
-        this.#wakeReader = resolve2;
+      await new Promise((resolve3) => {
+        this.#wakeReader = resolve3;
       });
     }
     return this.#chunks.shift();

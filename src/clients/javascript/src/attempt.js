@@ -13,7 +13,8 @@ import {
 } from './errors.js';
 import { Exchange } from './exchange.js';
 import { LineSplitter, parseDocument, toResult } from './responses.js';
-import { now } from './time.js';
+import { OVERDUE_FACTOR } from './retries.js';
+import { Deferred, now, wait } from './time.js';
 
 /** @import { Call, Result } from './call.js' */
 /** @import { Endpoint } from './endpoints.js' */
@@ -41,6 +42,8 @@ const FAST_BYTES_PER_MILLI = 2000;
 const SLOW_BYTES_PER_MILLI = 64;
 const WINDOW_PER_ITEM = 2;
 const TIME_PROBE_INTERVAL = 5000;
+const MAX_ABANDONED_ATTEMPTS = 256;
+const MAX_ABANDONED_BYTES = 64 * 1024;
 
 /**
  * One attempt of a batch at one endpoint. It reports a result for each call, unless it is closed.
@@ -59,6 +62,9 @@ export class Attempt {
   #options;
   #exchange;
   #path;
+  #ended = new Deferred();
+  /** False for a large upload, and for a write without an id, which could undo a later one. */
+  #mayOutliveCalls = true;
   /**
    * The calls of each item without a result, by the item's number.
    * @type {Map<number, Call[]>}
@@ -92,6 +98,25 @@ export class Attempt {
     this.#exchange.close();
   }
 
+  /**
+   * Closes an attempt whose callers have given up, but only once it has ended or is overdue. A
+   * deadline that is too short for a healthy node would otherwise cost a connection per call.
+   */
+  async abandon() {
+    const cluster = this.#cluster;
+    cluster.healthChecks.monitorSilence(this.endpoint);
+    const hasRoom = cluster.abandonedAttempts < MAX_ABANDONED_ATTEMPTS;
+    if (hasRoom && this.#mayOutliveCalls && this.#exchange.unref()) {
+      cluster.abandonedAttempts++;
+      const timeout = OVERDUE_FACTOR * this.endpoint.latencyLimit - this.idleTime();
+      const hasEnded = await wait(this.#ended.promise, timeout, { ref: false });
+      cluster.abandonedAttempts--;
+      // A node can pass probes while its calls hang.
+      if (!hasEnded && this.#exchange.status === 0) this.endpoint.avoid();
+    }
+    this.close();
+  }
+
   async run() {
     try {
       if (this.#needsProbe()) await this.#probe();
@@ -101,6 +126,8 @@ export class Attempt {
     } catch (error) {
       if (!(error instanceof ConnectionError || error instanceof RejectedError)) throw error;
       if (!this.#exchange.isClosed) this.#failWithoutResponse(error);
+    } finally {
+      this.#ended.resolve();
     }
   }
 
@@ -139,6 +166,8 @@ export class Attempt {
     const uploadTime = this.#uploadTime({ bytes, timeout, rate: FAST_BYTES_PER_MILLI });
     const window = this.endpoint.latencyLimit + WINDOW_PER_ITEM * calls.length + uploadTime;
     const body = calls.map((call) => this.#toLine(call, window)).join('');
+    this.#mayOutliveCalls =
+      bytes <= MAX_ABANDONED_BYTES && calls.every(({ write }) => !write || write.canRepeat);
     /** @type {Record<string, string>} */
     const headers = { ...BATCH_HEADERS, ...this.#options.headers };
     if (calls.length > 1) headers['X-Kvorum-Order'] = 'any';

@@ -1,6 +1,7 @@
 import { Attempt } from './attempt.js';
 import { healthiest } from './endpoints.js';
 import { UnavailableError } from './errors.js';
+import { PROBE_INTERVAL, REVIEW_INTERVAL } from './health.js';
 import { RetryPolicy } from './retries.js';
 import { now, startTimer } from './time.js';
 import { isUnrepeatable } from './writes.js';
@@ -10,8 +11,6 @@ import { isUnrepeatable } from './writes.js';
 /** @import { KvorumError } from './errors.js' */
 
 const MAX_OPEN_ATTEMPTS = 3;
-const REVIEW_INTERVAL = 50;
-const PROBE_INTERVAL = 250;
 const MIN_ATTEMPT_TIME = 500;
 
 /** The retry loop of calls that share a request. Each attempt carries the calls that are left. */
@@ -30,6 +29,8 @@ export class Batch {
    */
   #failures = new Map();
   #hasRefreshedToken = false;
+  /** Whether the last call to leave had timed out, failed or was aborted. */
+  #isAbandoned = false;
   #wake = () => {};
 
   /**
@@ -59,13 +60,17 @@ export class Batch {
       this.#failAll(error);
     }
     for (const call of this.#pending) call.giveUp();
-    for (const attempt of this.#open) attempt.close();
+    for (const attempt of this.#open) {
+      if (this.#isAbandoned) void attempt.abandon();
+      else attempt.close();
+    }
     this.#listener.releaseConnection();
   }
 
   /** @param {Call} call */
   remove(call) {
     this.#pending.delete(call);
+    this.#isAbandoned = !call.wasServed;
     if (call.wasServed) this.#recordServed();
     if (this.size === 0) this.#wake();
   }
@@ -200,7 +205,11 @@ export class Batch {
    * @param {KvorumError[]} errors
    */
   async #retry(attempt, errors) {
-    const isUndecided = this.#open.size > 0 || this.#writes().some((write) => write.isInDoubt);
+    // A name that has moved fails at its old address until the lookup ends.
+    const mayHaveMoved =
+      !attempt.isSent && this.#cluster.transport.mayHaveMoved?.(attempt.endpoint.url);
+    const isUndecided =
+      mayHaveMoved || this.#open.size > 0 || this.#writes().some((write) => write.isInDoubt);
     const plan = this.#policy.retry(attempt, { errors, isUndecided });
     if (plan?.delay) {
       await this.#waitFor({ timeout: plan.delay });

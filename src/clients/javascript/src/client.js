@@ -1,10 +1,10 @@
-import { checkOptions, checkType, toText, typeName } from './arguments.js';
+import { checkFlag, checkOptions, checkType, toText, typeName } from './arguments.js';
 import { CALL_OPTIONS } from './call.js';
 import { Cluster } from './cluster.js';
 import { Dispatcher } from './dispatcher.js';
 import { parseEndpoints } from './endpoints.js';
 import { Entry } from './entry.js';
-import { LockHeldError, wasApplied } from './errors.js';
+import { isTransient, LockHeldError, wasApplied } from './errors.js';
 import { LOCK_OPTIONS, Locks } from './locks.js';
 import { Mirror, MIRROR_OPTIONS } from './mirror.js';
 import { KeyedMutex } from './mutex.js';
@@ -281,11 +281,17 @@ export class Kvorum {
    * @returns {Promise<Mirror<T>>}
    */
   async mirror(prefix = '', options = {}) {
-    const { timeout, signal } = checkOptions(options, MIRROR_OPTIONS);
-    const subscription = this.#subscribe(prefix, { state: true, timeout, signal });
-    const mirror = await Mirror.open(subscription, options);
-    if (mirror.size === 0) this.#warnIfPattern(prefix);
-    return mirror;
+    const { timeout, signal, optional } = checkOptions(options, MIRROR_OPTIONS);
+    const isOptional = checkFlag('optional', optional);
+    const subscribe = () => this.#subscribe(prefix, { state: true, timeout, signal });
+    try {
+      const mirror = await Mirror.open(subscribe(), options);
+      if (mirror.size === 0) this.#warnIfPattern(prefix);
+      return mirror;
+    } catch (/** @type {any} */ error) {
+      if (!isOptional || !isTransient(error) || signal?.aborted) throw error;
+      return Mirror.openEmpty(subscribe(), options, error);
+    }
   }
 
   /**

@@ -26,6 +26,8 @@ export class Cluster {
   healthChecks = new HealthChecks(this);
   /** How long the last large request waited for its response to begin. */
   lastUploadTime = 0;
+  /** How many attempts are still open although their callers have given up. */
+  abandonedAttempts = 0;
 
   /**
    * @param {string[]} urls

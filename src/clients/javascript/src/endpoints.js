@@ -20,6 +20,11 @@ export class Endpoint {
   isSick = false;
   isBeingProbed = false;
   respondedAt = -Infinity;
+  /**
+   * When the first request since the last response was sent, even if its caller has given up.
+   * @type {number | undefined}
+   */
+  silentSince;
   probedAt = -Infinity;
   overloadedAt = -Infinity;
   #avoidedUntil = -Infinity;
@@ -45,6 +50,7 @@ export class Endpoint {
 
   recordResponse() {
     this.respondedAt = now();
+    this.silentSince = undefined;
     this.isUnresponsive = false;
   }
 

@@ -46,6 +46,12 @@ export class Exchange {
     this.#pending = undefined;
   }
 
+  /** Lets the process exit while the request is open. Returns false if the transport cannot. */
+  unref() {
+    this.#pending?.unref?.();
+    return Boolean(this.#pending?.unref);
+  }
+
   /**
    * Any response will do, because not every proxy forwards probes. A server error comes from a
    * proxy whose node is gone.
@@ -99,6 +105,7 @@ export class Exchange {
     if (this.isClosed) throw new ConnectionError('the request was aborted');
     const sentAt = now();
     this.activeAt = sentAt;
+    this.endpoint.silentSince ??= sentAt;
     try {
       this.#pending = this.#cluster.transport.send(this.endpoint.url + path, request);
       this.#response = await this.#pending.response;

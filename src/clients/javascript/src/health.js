@@ -3,6 +3,10 @@ import { now, wait } from './time.js';
 
 /** @import { Endpoint } from './endpoints.js' */
 
+/** How often an endpoint that owes a response is looked at. */
+export const REVIEW_INTERVAL = 50;
+/** The least time between two probes of such an endpoint. */
+export const PROBE_INTERVAL = 250;
 const RECOVERY_INTERVAL = 1000;
 const MIN_PROBE_TIMEOUT = 1000;
 const COMPARED_ENDPOINTS = 2;
@@ -10,6 +14,11 @@ const COMPARED_ENDPOINTS = 2;
 /** Probes endpoints in the background. An idle client sends no probes. */
 export class HealthChecks {
   #cluster;
+  /**
+   * The endpoints whose silence has a review scheduled.
+   * @type {Set<Endpoint>}
+   */
+  #monitored = new Set();
 
   /** @param {import('./cluster.js').Cluster} cluster */
   constructor(cluster) {
@@ -20,6 +29,23 @@ export class HealthChecks {
     for (const endpoint of this.#cluster.endpoints) {
       if (endpoint.isUnresponsive || endpoint.isSick) this.#probeIfDue(endpoint, RECOVERY_INTERVAL);
     }
+  }
+
+  /**
+   * Goes on reviewing an endpoint after its callers have given up, until it responds or counts as
+   * unresponsive. No call with a short deadline lives long enough to find that out.
+   * @param {Endpoint} endpoint
+   */
+  monitorSilence(endpoint) {
+    const { silentSince, isUnresponsive, latencyLimit } = endpoint;
+    if (silentSince === undefined || isUnresponsive || this.#monitored.has(endpoint)) return;
+    this.#monitored.add(endpoint);
+    this.#cluster.schedule(REVIEW_INTERVAL, () => {
+      this.#monitored.delete(endpoint);
+      if (endpoint.silentSince !== silentSince) return;
+      if (now() - silentSince >= latencyLimit / 2) this.suspect(endpoint, PROBE_INTERVAL);
+      this.monitorSilence(endpoint);
+    });
   }
 
   /**

@@ -18,11 +18,12 @@ import { now } from './time.js';
  * @property {(key: string, entry: Entry<T> | undefined) => unknown} [onChange]
  * @property {(status: MirrorStatus) => unknown} [onStatus]
  * @property {number} [maxBytes] the size at which the mirror ends; by default 256 MiB
+ * @property {boolean} [optional] in an outage, begin empty and fill later instead of failing
  * @property {number} [timeout] how long the loading may stall
  * @property {AbortSignal} [signal] ends the mirror
  */
 
-export const MIRROR_OPTIONS = ['onChange', 'onStatus', 'maxBytes', 'timeout', 'signal'];
+export const MIRROR_OPTIONS = ['onChange', 'onStatus', 'maxBytes', 'optional', 'timeout', 'signal'];
 
 const DEFAULT_MAX_BYTES = 256 * 1024 * 1024;
 const ENTRY_OVERHEAD_BYTES = 600;
@@ -84,6 +85,20 @@ export class Mirror {
       subscription.stop(error);
       throw error;
     }
+  }
+
+  /**
+   * Returns an empty mirror, which loads its keys as changes once the outage is over.
+   * @param {Subscription} subscription
+   * @param {MirrorOptions} options
+   * @param {Error} outage
+   */
+  static openEmpty(subscription, options, outage) {
+    const mirror = new Mirror(subscription, options);
+    mirror.#status = stale(outage.message);
+    mirror.#isLoaded = true;
+    void mirror.#keepCurrent();
+    return mirror;
   }
 
   get size() {

@@ -16,6 +16,8 @@ import { MAX_REFUSED_IDS, REFUSED_ID_CODES } from './writes.js';
 /** @import { Endpoint } from './endpoints.js' */
 /** @import { KvorumError } from './errors.js' */
 
+/** An attempt is overdue after this many times its endpoint's latency limit. */
+export const OVERDUE_FACTOR = 2.5;
 const FULL_CODES = ['disk_full', 'memory_full'];
 const OVERLOAD_CODES = ['overloaded', ...FULL_CODES];
 /** These states end by themselves. */
@@ -94,7 +96,8 @@ export class RetryPolicy {
     const target = healthiest(hasUntried ? this.#untried : this.#endpoints);
     const isFailover = target.rank < endpoint.rank && (hasUntried || endpoint.isUnresponsive);
     if (!isFailover) {
-      const limit = 2.5 * endpoint.latencyLimit * 2 ** this.#hedges + attempt.slowUploadTime;
+      const limit =
+        OVERDUE_FACTOR * endpoint.latencyLimit * 2 ** this.#hedges + attempt.slowUploadTime;
       if (attempt.idleTime() < limit || !hasTime || !this.#budget.tryWithdraw()) return undefined;
       this.#hedges++;
     }
@@ -109,7 +112,7 @@ export class RetryPolicy {
    * @param {Attempt} attempt
    * @param {object} state
    * @param {KvorumError[]} state.errors why calls are still pending
-   * @param {boolean} state.isUndecided whether a write is in doubt, or an attempt still open
+   * @param {boolean} state.isUndecided whether a write or an address is in doubt, or an attempt open
    * @returns {{ delay: number, choose(): Endpoint | undefined } | undefined}
    */
   retry(attempt, { errors, isUndecided }) {

@@ -10,13 +10,14 @@
  *   end
  */
 
-/** @typedef {{ response: Promise<HttpResponse>, abort(): void }} PendingRequest */
+/** @typedef {{ response: Promise<HttpResponse>, abort(): void, unref?(): void }} PendingRequest */
 
 /**
  * @typedef {object} Transport
  * @property {boolean} mayResend whether a request can be sent twice without the client's knowledge
  * @property {(url: string, request: HttpRequest) => PendingRequest} send
  * @property {(url: string) => boolean} [usesHook] whether requests follow a replaced global fetch
+ * @property {(url: string) => boolean} [mayHaveMoved] whether the host has an old DNS answer in use
  * @property {() => Promise<void>} [close]
  */
 

@@ -1,11 +1,11 @@
-// Names with IPv4 and IPv6 addresses.
+// Names with IPv4 and IPv6 addresses, and slow name servers.
 
 import assert from 'node:assert/strict';
 import dns from 'node:dns';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { test } from 'node:test';
-import { connect, mock, MockNode } from './support.js';
+import { connect, mock, MockNode, stopClock, until } from './support.js';
 
 const IPV4 = { address: '127.0.0.1', family: 4 };
 const IPV6 = { address: '::1', family: 6 };
@@ -35,4 +35,45 @@ test('an address that accepts and hangs up is left', async (t) => {
   await assert.rejects(kv.add('k'), { code: 'unavailable' });
 
   assert.equal(await kv.add('k'), 1);
+});
+
+/**
+ * Returns a node that closes each connection after its response, and the lookups, which the test answers by hand.
+ * @param {import('node:test').TestContext} t
+ */
+async function resolveByHand(t) {
+  const node = await mock(t);
+  node.server.prependListener('request', (_, response) => response.setHeader('Connection', 'close'));
+  /** @type {Function[]} */
+  const lookups = [];
+  t.mock.method(dns, 'lookup', (/** @type {any[]} */ ...args) => lookups.push(args.at(-1)));
+  return { port: node.url.split(':')[1], lookups };
+}
+
+test('clients share one slow lookup, whose answer outlasts its callers and the name server', async (t) => {
+  stopClock(t);
+  const { port, lookups } = await resolveByHand(t);
+  const [kv, other] = [connect(t, `slow.test:${port}`), connect(t, `slow.test:${port}`)];
+  for (const client of [kv, other, kv]) await assert.rejects(client.get('k', { timeout: 20 }));
+  assert.equal(lookups.length, 1);
+  lookups[0](null, [IPV4]);
+  for (const client of [kv, other, kv]) assert.equal(await client.add('k'), 1);
+  assert.equal(lookups.length, 2);
+  lookups[1](Object.assign(new Error('no name server'), { code: 'EAI_AGAIN' }));
+  assert.equal(await kv.get('k'), 1);
+});
+
+test('a call follows a name that has moved while lookups are slow', async (t) => {
+  stopClock(t);
+  const { port, lookups } = await resolveByHand(t);
+  const kv = connect(t, `moved.test:${port}`);
+  const refused = kv.get('k');
+  await until(() => lookups.length);
+  lookups[0](null, [IPV6]);
+  await assert.rejects(refused, /no connection/);
+
+  const read = kv.get('k');
+  await until(() => kv.get('other', { timeout: 100 }).catch(({ message }) => /no connection/.test(message) && lookups.length > 1));
+  lookups[1](null, [IPV4]);
+  assert.equal(await read, 1);
 });

@@ -124,3 +124,28 @@ test('a mirror has a limit', async (t) => {
   node.stream = [event('resync', {}, '1'), put('a', 'x'.repeat(5000)), event('synced', {}, '2')];
   await assert.rejects(connect(t, [node]).mirror('', { maxBytes: 5000 }), /maxBytes/);
 });
+
+test('an optional mirror begins empty in an outage, and fills afterwards', async (t) => {
+  const node = await mock(t);
+  node.stream = 502;
+  const kv = connect(t, [node]);
+  await assert.rejects(kv.mirror('', { timeout: 20 }), UnavailableError);
+  /** @type {unknown[]} */
+  const news = [];
+  const mirror = await kv.mirror('', {
+    optional: true,
+    timeout: 20,
+    onChange: (key) => news.push(key),
+    onStatus: ({ isCurrent }) => news.push(isCurrent),
+  });
+  assert.deepEqual([mirror.size, mirror.isCurrent(), mirror.status().hasEnded], [0, false, false]);
+  node.stream = [event('resync', {}, '1'), put('a', false), event('synced', {}, '2')];
+  await until(() => mirror.isCurrent());
+  assert.deepEqual([news, mirror.get('a')], [['a', true], false]);
+});
+
+test('an optional mirror still fails if it is refused', async (t) => {
+  const node = await mock(t);
+  node.stream = [event('error', problem(403, 'forbidden'))];
+  await assert.rejects(connect(t, [node]).mirror('', { optional: true }), { code: 'forbidden' });
+});

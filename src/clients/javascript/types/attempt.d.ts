@@ -22,6 +22,11 @@ export class Attempt {
     get isSent(): boolean;
     idleTime(): number;
     close(): void;
+    /**
+     * Closes an attempt whose callers have given up, but only once it has ended or is overdue. A
+     * deadline that is too short for a healthy node would otherwise cost a connection per call.
+     */
+    abandon(): Promise<void>;
     run(): Promise<void>;
     #private;
 }

@@ -16,6 +16,8 @@ export class Cluster {
     healthChecks: HealthChecks;
     /** How long the last large request waited for its response to begin. */
     lastUploadTime: number;
+    /** How many attempts are still open although their callers have given up. */
+    abandonedAttempts: number;
     endpoints: Endpoint[];
     settings: {
         timeout: number | undefined;

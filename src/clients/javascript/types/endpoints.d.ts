@@ -24,6 +24,11 @@ export class Endpoint {
     isSick: boolean;
     isBeingProbed: boolean;
     respondedAt: number;
+    /**
+     * When the first request since the last response was sent, even if its caller has given up.
+     * @type {number | undefined}
+     */
+    silentSince: number | undefined;
     probedAt: number;
     overloadedAt: number;
     url: string;

@@ -19,6 +19,8 @@ export class Exchange {
     get status(): number;
     get contentType(): string;
     close(): void;
+    /** Lets the process exit while the request is open. Returns false if the transport cannot. */
+    unref(): boolean;
     /**
      * Any response will do, because not every proxy forwards probes. A server error comes from a
      * proxy whose node is gone.

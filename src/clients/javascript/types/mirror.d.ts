@@ -9,6 +9,7 @@
  * @property {(key: string, entry: Entry<T> | undefined) => unknown} [onChange]
  * @property {(status: MirrorStatus) => unknown} [onStatus]
  * @property {number} [maxBytes] the size at which the mirror ends; by default 256 MiB
+ * @property {boolean} [optional] in an outage, begin empty and fill later instead of failing
  * @property {number} [timeout] how long the loading may stall
  * @property {AbortSignal} [signal] ends the mirror
  */
@@ -23,6 +24,13 @@ export class Mirror<T = any> {
      * @param {MirrorOptions} options
      */
     static open(subscription: Subscription, options: MirrorOptions): Promise<Mirror<any>>;
+    /**
+     * Returns an empty mirror, which loads its keys as changes once the outage is over.
+     * @param {Subscription} subscription
+     * @param {MirrorOptions} options
+     * @param {Error} outage
+     */
+    static openEmpty(subscription: Subscription, options: MirrorOptions, outage: Error): Mirror<any>;
     /**
      * @param {Subscription} subscription
      * @param {MirrorOptions} options
@@ -68,6 +76,10 @@ export type MirrorOptions<T = any> = {
      * the size at which the mirror ends; by default 256 MiB
      */
     maxBytes?: number | undefined;
+    /**
+     * in an outage, begin empty and fill later instead of failing
+     */
+    optional?: boolean | undefined;
     /**
      * how long the loading may stall
      */

@@ -1,3 +1,8 @@
+/** @import { Attempt } from './attempt.js' */
+/** @import { Endpoint } from './endpoints.js' */
+/** @import { KvorumError } from './errors.js' */
+/** An attempt is overdue after this many times its endpoint's latency limit. */
+export const OVERDUE_FACTOR: 2.5;
 /** A token bucket that keeps retries from multiplying an overload. Ten requests earn one retry. */
 export class RetryBudget {
     deposit(): void;
@@ -32,7 +37,7 @@ export class RetryPolicy {
      * @param {Attempt} attempt
      * @param {object} state
      * @param {KvorumError[]} state.errors why calls are still pending
-     * @param {boolean} state.isUndecided whether a write is in doubt, or an attempt still open
+     * @param {boolean} state.isUndecided whether a write or an address is in doubt, or an attempt open
      * @returns {{ delay: number, choose(): Endpoint | undefined } | undefined}
      */
     retry(attempt: Attempt, { errors, isUndecided }: {

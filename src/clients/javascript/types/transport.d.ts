@@ -6,12 +6,13 @@
  * @property {() => Promise<string | undefined>} read returns the next chunk, or undefined at the
  *   end
  */
-/** @typedef {{ response: Promise<HttpResponse>, abort(): void }} PendingRequest */
+/** @typedef {{ response: Promise<HttpResponse>, abort(): void, unref?(): void }} PendingRequest */
 /**
  * @typedef {object} Transport
  * @property {boolean} mayResend whether a request can be sent twice without the client's knowledge
  * @property {(url: string, request: HttpRequest) => PendingRequest} send
  * @property {(url: string) => boolean} [usesHook] whether requests follow a replaced global fetch
+ * @property {(url: string) => boolean} [mayHaveMoved] whether the host has an old DNS answer in use
  * @property {() => Promise<void>} [close]
  */
 /** @typedef {HttpRequest & { signal: AbortSignal } & RequestInit} FetchOptions */
@@ -43,6 +44,7 @@ export type HttpResponse = {
 export type PendingRequest = {
     response: Promise<HttpResponse>;
     abort(): void;
+    unref?(): void;
 };
 export type Transport = {
     /**
@@ -54,6 +56,10 @@ export type Transport = {
      * whether requests follow a replaced global fetch
      */
     usesHook?: ((url: string) => boolean) | undefined;
+    /**
+     * whether the host has an old DNS answer in use
+     */
+    mayHaveMoved?: ((url: string) => boolean) | undefined;
     close?: (() => Promise<void>) | undefined;
 };
 export type FetchOptions = HttpRequest & {

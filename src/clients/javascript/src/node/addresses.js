@@ -1,7 +1,7 @@
 // Node leaves an address that refuses a connection, but returns to one that accepts it and then
 // fails, as a port forwarder without a target does.
 
-import dns from 'node:dns';
+import { resolve } from './resolver.js';
 
 const MAX_FAILED = 64;
 
@@ -12,15 +12,16 @@ export class AddressOrder {
 
   /**
    * @param {unknown} port
-   * @returns {import('node:net').LookupFunction | undefined} undefined for the system's order
+   * @returns {import('node:net').LookupFunction}
    */
   lookup(port) {
-    if (this.#failed.length === 0) return undefined;
     const rank = (/** @type {string} */ address) => this.#failed.indexOf(`${address} ${port}`);
     return (hostname, options, callback) =>
-      dns.lookup(hostname, options, (error, found, family) => {
-        if (Array.isArray(found)) found.sort((a, b) => rank(a.address) - rank(b.address));
-        callback(error, found, family);
+      void resolve(hostname, options).then(({ error, found, family }) => {
+        const sorted = Array.isArray(found)
+          ? [...found].sort((a, b) => rank(a.address) - rank(b.address))
+          : found;
+        callback(error, sorted, family);
       });
   }
 

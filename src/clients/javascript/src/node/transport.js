@@ -6,6 +6,7 @@ import { urlToHttpOptions } from 'node:url';
 import { fetchTransport, isNode } from '../transport.js';
 import { AddressOrder } from './addresses.js';
 import { hookedFetch, isFetchHooked } from './hooks.js';
+import { mayHaveMoved } from './resolver.js';
 
 /** @import { HttpRequest, PendingRequest } from '../transport.js' */
 
@@ -69,7 +70,12 @@ export class NodeTransport {
       request.on('error', reject);
     });
     request.end(body);
-    return { response, abort: () => request.destroy() };
+    return { response, abort: () => request.destroy(), unref: () => unref(request) };
+  }
+
+  /** @param {string} url */
+  mayHaveMoved(url) {
+    return URL.canParse(url) && mayHaveMoved(new URL(url).hostname);
   }
 
   /** @param {string} url */
@@ -99,6 +105,14 @@ export class NodeTransport {
     }
     return this.#lastTarget;
   }
+}
+
+/** @param {http.ClientRequest} request */
+function unref(request) {
+  // The socket of a finished request may already serve another one.
+  if (request.destroyed) return;
+  if (request.socket) request.socket.unref();
+  else request.once('socket', (socket) => socket.unref());
 }
 
 /** @param {import('node:stream').Writable} stream */

@@ -2,9 +2,9 @@
 export class AddressOrder {
     /**
      * @param {unknown} port
-     * @returns {import('node:net').LookupFunction | undefined} undefined for the system's order
+     * @returns {import('node:net').LookupFunction}
      */
-    lookup(port: unknown): import("node:net").LookupFunction | undefined;
+    lookup(port: unknown): import("node:net").LookupFunction;
     /**
      * @param {import('node:http').ClientRequest} request the first one on its connection
      * @param {unknown} port
