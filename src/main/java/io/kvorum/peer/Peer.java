@@ -150,6 +150,10 @@ final class Peer {
         return sickness != null;
     }
 
+    boolean hasSlowDisk() {
+        return Sickness.DISK_SLOW.wireName().equals(sickness);
+    }
+
     /**
      * Whether the peer has responded within the given time, has failed no call since, and does not report itself sick.
      */

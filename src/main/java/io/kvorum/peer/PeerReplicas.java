@@ -125,6 +125,10 @@ public final class PeerReplicas {
         return peers.isSick(node) && peers.areMostHealthy();
     }
 
+    public boolean hasSlowDisk(String node) {
+        return peers.hasSlowDisk(node);
+    }
+
     private <T> Future<T> withLink(String node, Function<PeerLink, Future<T>> call) {
         PeerLink link = links.apply(node).orElse(null);
         if (link == null) {

@@ -212,6 +212,10 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
         return link(node).map(link -> link.peer().isSick()).orElse(false);
     }
 
+    boolean hasSlowDisk(String node) {
+        return link(node).map(link -> link.peer().hasSlowDisk()).orElse(false);
+    }
+
     /** Whether no more than half of the peers are sick. Callable from any thread. */
     boolean areMostHealthy() {
         return 2 * links.values().stream().filter(link -> link.peer().isSick()).count() <= links.size();

@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * Forwards a write to other nodes, one after the other until one coordinates it. If a node stops responding, the write
@@ -57,6 +58,15 @@ public final class Forwarder {
     private long smoothedRttNanos;
 
     /**
+     * How a replica runs a write itself.
+     *
+     * @param isTooSick whether a node that still responds is not worth waiting for
+     * @param graceNanos how much longer than usual a node may be silent. Even a ping can wait for a slow disk
+     */
+    public record LocalFallback(
+            Function<WriteRequest, Future<WriteAnswer>> run, Predicate<String> isTooSick, LongSupplier graceNanos) {}
+
+    /**
      * Creates the forwarder of one loop.
      *
      * @param canAssignIds whether all members currently support write ids
@@ -81,9 +91,15 @@ public final class Forwarder {
     }
 
     /** Forwards a write that needs Paxos to these nodes, which may be none, and runs it locally as a last resort. */
-    public Future<WriteAnswer> forwardOrRun(
-            WriteRequest request, List<String> nodes, Function<WriteRequest, Future<WriteAnswer>> localFallback) {
+    public Future<WriteAnswer> forwardOrRun(WriteRequest request, List<String> nodes, LocalFallback localFallback) {
         return new Call(request, nodes, Optional.of(localFallback), null).start();
+    }
+
+    /** Like {@link #forwardOrRun}, for a write with an id that this node's own rounds may have applied already. */
+    public Future<WriteAnswer> retryOrRun(WriteRequest request, List<String> nodes, LocalFallback localFallback) {
+        Call call = new Call(request, nodes, Optional.of(localFallback), null);
+        call.retriesClientsAttempt = true;
+        return call.start();
     }
 
     /** The attempts of one write. */
@@ -103,18 +119,14 @@ public final class Forwarder {
 
         private final Promise<WriteAnswer> outcome = Promise.promise();
         /** Runs the write on this node once no other is left. */
-        private Optional<Function<WriteRequest, Future<WriteAnswer>>> localFallback;
+        private Optional<LocalFallback> localFallback;
         /** Whether the client's attempt may have been applied, so that what this node sends now is a retry of it. */
         private boolean retriesClientsAttempt;
 
         /** Why the previous candidate, or this node, did not complete the write; null before the first failure. */
         private Throwable lastFailure;
 
-        Call(
-                WriteRequest request,
-                List<String> nodes,
-                Optional<Function<WriteRequest, Future<WriteAnswer>>> localFallback,
-                Throwable refusal) {
+        Call(WriteRequest request, List<String> nodes, Optional<LocalFallback> localFallback, Throwable refusal) {
             this.request = request;
             this.nodes = new ArrayDeque<>(nodes);
             this.localFallback = localFallback;
@@ -198,7 +210,7 @@ public final class Forwarder {
 
         private void send(WriteRequest attempt) {
             Future<WriteAnswer> call = nodes.isEmpty()
-                    ? Coordinator.guarded(() -> localFallback.orElseThrow().apply(attempt))
+                    ? Coordinator.guarded(() -> localFallback.orElseThrow().run().apply(attempt))
                     : forward(nodes.getFirst(), attempt);
             call.onComplete(written -> guarded(() -> succeeded(written)), failure -> guarded(() -> failed(failure)));
         }
@@ -221,9 +233,7 @@ public final class Forwarder {
          * abandons a node that reports itself sick, because it can run the write locally.
          */
         private Future<WriteAnswer> awaitUnlessUnresponsive(String node, Future<WriteAnswer> call) {
-            BooleanSupplier shouldAbandon = () -> suspicion.pollUnresponsive(node)
-                    || (localFallback.isPresent() && ports.replicas().isSick(node));
-            return suspicion.awaitUnless(shouldAbandon, node, call).compose(response -> {
+            return suspicion.awaitUnless(() -> shouldAbandon(node), node, call).compose(response -> {
                 if (response.isPresent() || ports.replicas().hasLeft(node)) {
                     return call;
                 }
@@ -233,6 +243,15 @@ public final class Forwarder {
                                 FailureCode.OUTCOME_UNKNOWN,
                                 "Node " + node + " stopped responding, and may or may not have applied the write"));
             });
+        }
+
+        private boolean shouldAbandon(String node) {
+            if (localFallback.isEmpty()) {
+                return suspicion.pollUnresponsive(node);
+            }
+            LocalFallback here = localFallback.get();
+            return suspicion.pollUnresponsive(node, here.graceNanos().getAsLong())
+                    || here.isTooSick().test(node);
         }
 
         private void succeeded(WriteAnswer written) {

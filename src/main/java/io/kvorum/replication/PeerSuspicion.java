@@ -33,13 +33,18 @@ public final class PeerSuspicion {
      * every check for {@link #CONFIRM_NANOS}.
      */
     public boolean pollUnresponsive(String node) {
+        return pollUnresponsive(node, 0);
+    }
+
+    /** Like {@link #pollUnresponsive(String)}, but the suspicion must have lasted this much longer. */
+    boolean pollUnresponsive(String node, long graceNanos) {
         boolean down = !ports.replicas().isUp(node);
         if (down || !ports.replicas().suspects(node)) {
             suspectedSinceNanos.remove(node);
             return down;
         }
         long now = ports.clock().nanoTime();
-        return now - suspectedSinceNanos.computeIfAbsent(node, first -> now) >= CONFIRM_NANOS;
+        return now - suspectedSinceNanos.computeIfAbsent(node, first -> now) >= CONFIRM_NANOS + graceNanos;
     }
 
     /**

@@ -110,6 +110,11 @@ public interface Replicas {
         return false;
     }
 
+    /** Whether the sickness that the node reports is only a slow disk. */
+    default boolean hasSlowDisk(String node) {
+        return false;
+    }
+
     /**
      * Pings a node that may have no other call to answer soon, so that it becomes {@linkplain #suspects suspected} if
      * it is unresponsive.

@@ -24,7 +24,7 @@ import io.kvorum.version.Window;
  * @param rewrittenDot the version whose value a {@link Kind#REWRITE} stores again; null for all other kinds
  * @param options the quorum, conditions, expiry and other options that the client sent
  * @param deadlineNanos when the request times out, on this node's monotonic clock
- * @param forwarded whether another node forwarded the request, in which case it is never forwarded again
+ * @param forwarded whether another node forwarded the request, in which case it normally runs here
  * @param abandonment tells whether the caller has given up; it is checked just before the write gets its timestamp
  * @param waits records what the request spends its time waiting for
  */

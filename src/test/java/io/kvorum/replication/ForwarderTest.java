@@ -21,6 +21,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** The attempts of a forwarded write, at a node with {@code quorum.retryWrites=false}. {@link ForwardTest} has the routing. */
@@ -42,10 +43,12 @@ class ForwarderTest {
     }
 
     private Future<WriteAnswer> forwardOrRun(WriteRequest request, String... nodes) {
-        return forwarder.forwardOrRun(request, List.of(nodes), attempt -> {
+        Function<WriteRequest, Future<WriteAnswer>> here = attempt -> {
             ranHere.add(attempt);
             return resultHere.future();
-        });
+        };
+        return forwarder.forwardOrRun(
+                request, List.of(nodes), new Forwarder.LocalFallback(here, replicas::isSick, () -> 0));
     }
 
     private Future<WriteAnswer> forwardFirstAttemptOfClient() {

@@ -112,6 +112,11 @@ public final class ClusterReplicas implements Replicas {
     }
 
     @Override
+    public boolean hasSlowDisk(String node) {
+        return peers.hasSlowDisk(node);
+    }
+
+    @Override
     public void probe(String node) {
         peers.probe(node);
     }

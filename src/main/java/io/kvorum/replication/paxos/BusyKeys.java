@@ -4,6 +4,8 @@ import io.kvorum.paxos.PaxosMessage;
 import io.kvorum.paxos.PaxosMessage.Prepare;
 import io.kvorum.paxos.PaxosMessage.Proposal;
 import io.kvorum.replication.ReplicationPorts;
+import io.vertx.core.Future;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Remembers for which keys other nodes have run rounds lately, as this node's acceptor has seen them. A round from here
@@ -14,31 +16,103 @@ final class BusyKeys {
     /** A key that had a round this recently will probably have another one now. */
     static final long BUSY_MILLIS = 100;
 
-    /** How long a prepare counts without its accept, which a slow disk or a distant proposer can delay. */
+    /** How long a round counts until its accept is stored, which a slow disk or a distant proposer can delay. */
     private static final long MAX_ROUND_MILLIS = 1_000;
+
+    /** A round that takes this long is slow, and keeps its key busy for another {@link #MAX_ROUND_MILLIS}. */
+    private static final long SLOW_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final int SLOTS = 4_096;
 
     private final ReplicationPorts ports;
-    private final int[] hashes = new int[SLOTS];
-    private final long[] busyUntilNanos = new long[SLOTS];
+    private final Activity[] slots = new Activity[SLOTS];
+
+    /** The recent rounds of one key. */
+    private static final class Activity {
+        private final int keyHash;
+
+        /** When the first message of the latest round arrived. */
+        private long beganNanos;
+
+        /** Whether the latest message was a prepare, so that a proposal continues its round. */
+        private boolean isPrepared;
+
+        /** Completes when the vote on the latest message is on disk. */
+        private Future<?> stored;
+
+        /** Until when the latest round keeps the key busy. */
+        private long busyUntilNanos;
+
+        /** Until when the last slow round counts. It outlasts later rounds, because a rejected one is always fast. */
+        private long slowUntilNanos;
+
+        /** The longest round since the key's rounds became slow. */
+        private long slowestNanos;
+
+        Activity(int keyHash, long nowNanos) {
+            this.keyHash = keyHash;
+            this.slowUntilNanos = nowNanos;
+        }
+    }
 
     BusyKeys(ReplicationPorts ports) {
         this.ports = ports;
     }
 
-    /** Notes a message from another node. */
-    void heard(PaxosMessage message) {
-        if (message instanceof Prepare || message instanceof Proposal) {
-            int hash = message.key().hashCode();
-            int slot = Math.floorMod(hash, SLOTS);
-            hashes[slot] = hash;
-            busyUntilNanos[slot] = ports.nanosIn(message instanceof Prepare ? MAX_ROUND_MILLIS : BUSY_MILLIS);
+    /** Notes a message from another node, whose vote is on this node's disk when {@code stored} completes. */
+    void heard(PaxosMessage message, Future<?> stored) {
+        boolean isPrepare = message instanceof Prepare;
+        if (!isPrepare && !(message instanceof Proposal)) {
+            return;
         }
+        String key = message.key();
+        long nowNanos = ports.clock().nanoTime();
+        if (!contains(key)) {
+            slots[slotOf(key)] = new Activity(key.hashCode(), nowNanos);
+        }
+        Activity activity = slots[slotOf(key)];
+        long beganNanos = activity.isPrepared && !isPrepare ? activity.beganNanos : nowNanos;
+        activity.beganNanos = beganNanos;
+        activity.isPrepared = isPrepare;
+        activity.stored = stored;
+        activity.busyUntilNanos = ports.nanosIn(MAX_ROUND_MILLIS);
+        stored.onComplete(ended -> {
+            long tookNanos = ports.clock().nanoTime() - beganNanos;
+            if (tookNanos >= SLOW_ROUND_NANOS) {
+                activity.slowestNanos = Math.max(slowestRoundNanos(key), tookNanos);
+                activity.slowUntilNanos = ports.nanosIn(MAX_ROUND_MILLIS);
+            }
+            if (!isPrepare && !activity.isPrepared && activity.beganNanos == beganNanos) {
+                activity.busyUntilNanos = ports.nanosIn(BUSY_MILLIS);
+            }
+        });
     }
 
     boolean contains(String key) {
-        int slot = Math.floorMod(key.hashCode(), SLOTS);
-        return hashes[slot] == key.hashCode() && !ports.isOver(busyUntilNanos[slot]);
+        Activity activity = activityOf(key);
+        return activity != null && !(ports.isOver(activity.busyUntilNanos) && ports.isOver(activity.slowUntilNanos));
+    }
+
+    /** Whether the key is busy with slow rounds. One from here would be no faster, and a duel would cost seconds. */
+    boolean hasSlowRounds(String key) {
+        Activity activity = activityOf(key);
+        return activity != null
+                && (!ports.isOver(activity.slowUntilNanos)
+                        || (!activity.stored.isComplete() && ports.isOver(activity.beganNanos + SLOW_ROUND_NANOS)));
+    }
+
+    /** The longest of the key's present series of slow rounds; 0 unless it {@link #hasSlowRounds}. */
+    long slowestRoundNanos(String key) {
+        return hasSlowRounds(key) ? activityOf(key).slowestNanos : 0;
+    }
+
+    /** Returns null if the key has had no round, or has been forgotten. */
+    private Activity activityOf(String key) {
+        Activity activity = slots[slotOf(key)];
+        return activity != null && activity.keyHash == key.hashCode() ? activity : null;
+    }
+
+    private static int slotOf(String key) {
+        return Math.floorMod(key.hashCode(), SLOTS);
     }
 }

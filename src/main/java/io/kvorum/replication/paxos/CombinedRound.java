@@ -30,7 +30,7 @@ import java.util.Optional;
  * long, the proposer starts over in two phases. Used on the coordinator's loop.
  */
 final class CombinedRound {
-    private static final long PATIENCE_MILLIS = 200;
+    static final long PATIENCE_MILLIS = 200;
 
     private final Proposer proposer;
     private final AcceptorCalls acceptors;

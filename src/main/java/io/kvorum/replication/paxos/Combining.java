@@ -33,6 +33,9 @@ final class Combining {
     /** How much longer this node's own vote may take than a peer's, before two phases without it count as faster. */
     private static final long MAX_BEHIND_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+    /** On a slower disk, a vote that queues behind one other fsync outlasts the patience of a combined round. */
+    private static final long MAX_OWN_VOTE_NANOS = TimeUnit.MILLISECONDS.toNanos(CombinedRound.PATIENCE_MILLIS / 2);
+
     private final String self;
     private final int minBusyKeys;
     private final ReplicationPorts ports;
@@ -51,7 +54,7 @@ final class Combining {
     /** How long the last vote of a peer took that needed its disk. */
     private long peerVoteNanos;
 
-    /** Whether this node's last vote that needed its disk was about as fast as the peer's. */
+    /** Whether this node's last vote that needed its disk was about as fast as the peer's, and not slow in itself. */
     private boolean keepsUp = true;
 
     Combining(ReplicationSettings settings, ReplicationPorts ports, PaxosPorts paxosPorts, KeyQueues queues) {
@@ -130,7 +133,7 @@ final class Combining {
 
     private void timed(String node, long tookNanos) {
         if (node.equals(self)) {
-            keepsUp = tookNanos <= peerVoteNanos + MAX_BEHIND_NANOS;
+            keepsUp = tookNanos <= peerVoteNanos + MAX_BEHIND_NANOS && tookNanos < MAX_OWN_VOTE_NANOS;
         } else {
             peerVoteNanos = tookNanos;
         }

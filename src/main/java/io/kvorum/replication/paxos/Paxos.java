@@ -164,8 +164,9 @@ public final class Paxos implements PaxosCoordinator, Subsystem, TopologyListene
 
     /** Votes on the messages of another node's proposers, in their order. */
     public Future<List<Vote>> handle(List<PaxosMessage> messages) {
-        messages.forEach(busyKeys::heard);
-        return messageHandler.handle(messages).onSuccess(votes -> {
+        Future<List<Vote>> stored = messageHandler.handle(messages);
+        messages.forEach(message -> busyKeys.heard(message, stored));
+        return stored.onSuccess(votes -> {
             for (int i = 0; i < votes.size(); i++) {
                 // A proposer that was rejected tries again in the same turn.
                 if (messages.get(i) instanceof PaxosMessage.Proposal && !(votes.get(i) instanceof Vote.Rejected)) {

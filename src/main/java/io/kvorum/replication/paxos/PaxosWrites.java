@@ -3,6 +3,7 @@ package io.kvorum.replication.paxos;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Forwarder;
+import io.kvorum.replication.Forwarder.LocalFallback;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
@@ -21,6 +22,7 @@ import io.vertx.core.Promise;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -35,6 +37,15 @@ import java.util.function.Supplier;
 final class PaxosWrites {
     /** A forwarded write keeps this fraction of its time for the response. */
     private static final int WAY_BACK_SHARE = 8;
+
+    /**
+     * How long a write that began here competes with other nodes' rounds before it goes to the home after all. Between
+     * fast disks, the backoff ends a duel sooner. A slow round outlasts every backoff, and would always be preempted.
+     */
+    private static final long COMPETE_MILLIS = 50;
+
+    /** A silent home gets as long as a slow round takes, up to this limit, which leaves time for a round elsewhere. */
+    private static final long MAX_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final ProposerContext context;
     private final ReplicationPorts ports;
@@ -76,10 +87,10 @@ final class PaxosWrites {
             return writeHere(request, isRepeatable);
         }
         boolean staysHere = !busyKeys.contains(request.key()) && (hasId || allNodesGiveIds());
-        List<String> ahead = staysHere ? List.of() : responsive(replicas.nodes().subList(0, place));
+        List<String> ahead = staysHere ? List.of() : homesAhead(request.key());
         return hasId && ahead.isEmpty()
                 ? writeHere(request, isRepeatable)
-                : forwarder.forwardOrRun(request, ahead, attempt -> writeHere(attempt, isRepeatable));
+                : forwarder.forwardOrRun(request, ahead, fallback(request.key(), isRepeatable));
     }
 
     /**
@@ -114,7 +125,74 @@ final class PaxosWrites {
 
     private Future<WriteAnswer> inBatch(WriteRequest request, Sibling sent, boolean isRepeatable) {
         int w = Math.max(w(request), layout.get().spec().majority());
-        return batches.write(new PendingWrite(request, sent, isRepeatable, w, deadlineOf(request), Promise.promise()));
+        BooleanSupplier shouldForward =
+                sent == null && isRepeatableAtHome(request) ? whenToForward(request) : () -> false;
+        PendingWrite write =
+                new PendingWrite(request, sent, isRepeatable, shouldForward, w, deadlineOf(request), Promise.promise());
+        return batches.write(write)
+                .recover(failure -> failure instanceof PreemptedException preempted
+                        ? forwardPreempted(write, preempted.mayBeWritten())
+                        : Future.failedFuture(failure));
+    }
+
+    /** Only its client may repeat a plain write, and a receipt keeps no large value for the response. */
+    private static boolean isRepeatableAtHome(WriteRequest request) {
+        return request.needsPaxos() && (request.isAdd() || !WriteRequest.returnsValue(request.options()));
+    }
+
+    /**
+     * Tells when a write that arrives now should leave the key to another node's rounds: as soon as those turn out to be
+     * slow, or else after {@link #COMPETE_MILLIS}. A node that forwarded the write has already passed over the homes
+     * ahead, so only a slow duel is worth a second try at them.
+     */
+    private BooleanSupplier whenToForward(WriteRequest request) {
+        String key = request.key();
+        boolean wasSlow = busyKeys.hasSlowRounds(key);
+        long patienceNanos = ports.nanosIn(COMPETE_MILLIS);
+        return () -> {
+            boolean isSlow = busyKeys.hasSlowRounds(key);
+            if (isSlow && !wasSlow) {
+                return !homesAhead(key).isEmpty();
+            }
+            return ports.isOver(patienceNanos)
+                    && (request.forwarded() ? isSlow : busyKeys.contains(key))
+                    && !homesAhead(key).stream().allMatch(ports.replicas()::suspects);
+        };
+    }
+
+    /**
+     * The replicas before this one that can take a write. While rounds are slow, suspected ones count, because a slow
+     * vote is enough for a suspicion. The forwarder probes them, and soon leaves one that is really silent.
+     */
+    private List<String> homesAhead(String key) {
+        List<String> replicas = layout.get().ring().replicas(key).nodes();
+        Replicas peers = ports.replicas();
+        return replicas.stream()
+                .limit(Math.max(0, replicas.indexOf(context.settings().self())))
+                .filter(node -> peers.isUp(node) && !isTooSick(node, key))
+                .filter(node -> !peers.suspects(node) || busyKeys.hasSlowRounds(key))
+                .toList();
+    }
+
+    /** A slow disk is no reason to leave the home if the key's rounds would be slow anywhere. */
+    private boolean isTooSick(String node, String key) {
+        Replicas peers = ports.replicas();
+        return peers.isSick(node) && !(peers.hasSlowDisk(node) && busyKeys.hasSlowRounds(key));
+    }
+
+    private LocalFallback fallback(String key, boolean isRepeatable) {
+        return new LocalFallback(
+                attempt -> writeHere(attempt, isRepeatable),
+                node -> isTooSick(node, key),
+                () -> Math.min(busyKeys.slowestRoundNanos(key), MAX_GRACE_NANOS));
+    }
+
+    private Future<WriteAnswer> forwardPreempted(PendingWrite write, boolean mayBeWritten) {
+        List<String> homes = homesAhead(write.request().key());
+        LocalFallback here = fallback(write.request().key(), write.isRepeatable());
+        return mayBeWritten
+                ? forwarder.retryOrRun(write.request(), homes, here)
+                : forwarder.forwardOrRun(write.request(), homes, here);
     }
 
     /** The replicas that must hold the write, by the present layout. */

@@ -6,12 +6,14 @@ import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.version.Sibling;
 import io.vertx.core.Promise;
+import java.util.function.BooleanSupplier;
 
 /**
  * An add or a write with an id, from its arrival at the key's queue to its response.
  *
  * @param sent what the request has sent to the replicas as a plain write; null if nothing
  * @param isRepeatable whether its client can send it again, and so learn an outcome that this node cannot tell
+ * @param shouldForward whether it should now go to the key's home, instead of into another round of this node
  * @param w replicas that must hold the write
  * @param deadlineNanos when it has to be answered
  */
@@ -19,6 +21,7 @@ record PendingWrite(
         WriteRequest request,
         Sibling sent,
         boolean isRepeatable,
+        BooleanSupplier shouldForward,
         int w,
         long deadlineNanos,
         Promise<WriteAnswer> answer) {

@@ -128,8 +128,18 @@ final class ReceiptBatch implements Change {
         return false;
     }
 
+    /** Lets go of the writes that belong at the key's home, and fails if that leaves none for a round. */
     @Override
     public Future<Void> ready() {
+        for (Entry entry : entries) {
+            if (entry.write.isOpen() && entry.write.shouldForward().getAsBoolean()) {
+                PreemptedException preempted = new PreemptedException(entry.mayBeWritten);
+                entry.write.answer().fail(preempted);
+                if (!anyOpen(any -> true)) {
+                    return Future.failedFuture(preempted);
+                }
+            }
+        }
         return dots != null
                 ? Future.succeededFuture()
                 : minter.get().map(fresh -> dots = fresh).mapEmpty();
@@ -214,7 +224,8 @@ final class ReceiptBatch implements Change {
     private static void keep(Entry entry, Receipts receipts, Receipt receipt) {
         entry.receipt = receipt;
         entry.made.add(receipt);
-        boolean mayBeRepeated = entry.write.isRepeatable() || entry.request.forwarded();
+        // This node itself may repeat an add at the key's home, which then needs the sum.
+        boolean mayBeRepeated = entry.write.isRepeatable() || entry.request.forwarded() || entry.request.isAdd();
         receipts.put(entry.client, entry.birth(), ReceiptAnswers.stored(receipt, mayBeRepeated));
     }
 
