@@ -8,6 +8,7 @@ import io.kvorum.cluster.Member;
 import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.VoterState;
+import io.kvorum.cluster.VotingRights;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.node.storage.StorageService;
 import io.kvorum.port.Entropy;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * @param topology the last known member list, with the addresses from the configuration; null if there is none
  * @param settled the settled list, which names the cluster if the member list is lost; {@link Topology#NONE} if unreadable
  * @param peers the configured peers, or the former ones of a node that has neither seeds nor a member list
- * @param voter the node's state as a Paxos voter; null if it is a new voter
+ * @param voter the node's state as a Paxos voter; null if it is a new voter that knows no lists
  * @param incarnations this node's incarnation, including the current start, and those that it knows of other nodes
  * @param levels the protocol levels that this node supports and uses, and those that it knows of other nodes
  * @param isEmpty whether the store holds no records
@@ -70,7 +71,7 @@ public record StoredState(
                 StartingTopology.read(directory, config, address),
                 directory.peek(StateFile.SETTLED).orElse(Topology.NONE),
                 StartingTopology.peers(directory, config),
-                readVoter(directory, recovered.lostRecords()),
+                readVoter(directory, recovered.lostRecords(), entropy),
                 countStart(directory, entropy),
                 readLevels(directory, config, recovered.build().highest().number(), recovered.level()),
                 recovered.isEmpty(),
@@ -86,17 +87,39 @@ public record StoredState(
     }
 
     /**
-     * Reads the voter state. A node that cannot rely on its past votes deletes the file and gets null, which makes it a
-     * new voter. Call this before recording the current start, because a restored copy is recognized by its missing
-     * {@code lives.json}.
+     * Reads the voter state. A node that cannot rely on its past votes becomes a new voter, for which null stands too. Call
+     * this before recording the current start, because a restored copy is recognized by its missing {@code lives.json}.
      */
-    static VoterState readVoter(StateDirectory directory, boolean lostRecords) throws IOException {
-        boolean reliable = !lostRecords && directory.exists(StateFile.INCARNATIONS);
-        VoterState voter = reliable ? directory.read(StateFile.VOTER).orElse(null) : null;
+    static VoterState readVoter(StateDirectory directory, boolean lostRecords, Entropy entropy) throws IOException {
+        VoterState stored = directory.read(StateFile.VOTER).orElse(null);
+        if (stored != null && lostRecords && hasOtherVoters(stored)) {
+            return renewVoter(directory, stored, entropy);
+        }
+        VoterState voter = !lostRecords && directory.exists(StateFile.INCARNATIONS) ? stored : null;
         if (voter == null && directory.exists(StateFile.VOTER)) {
             directory.deleteDurably(StateFile.VOTER);
         }
         return voter;
+    }
+
+    private static boolean hasOtherVoters(VoterState state) {
+        return state.lists().lists().stream()
+                .flatMap(list -> list.ids().stream())
+                .anyMatch(id -> !id.equals(state.voter().id()));
+    }
+
+    /**
+     * Takes a new mark, and keeps the voter lists. If all members lost records and dropped their lists, they would pass
+     * for a new cluster, and vote again without an operator's confirmation.
+     */
+    private static VoterState renewVoter(StateDirectory directory, VoterState lost, Entropy entropy)
+            throws IOException {
+        VoterState renewed = lost.with(VotingRights.fresh(lost.voter().id(), lost.lists(), entropy));
+        if (!directory.tryWrite(StateFile.VOTER, renewed)) {
+            // The old mark must not outlive this start. The lists are saved again once there is space.
+            directory.deleteDurably(StateFile.VOTER);
+        }
+        return renewed;
     }
 
     /**

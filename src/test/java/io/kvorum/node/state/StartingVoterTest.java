@@ -3,6 +3,8 @@ package io.kvorum.node.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cluster.AcceptorState;
+import io.kvorum.cluster.Voter;
+import io.kvorum.cluster.VoterList;
 import io.kvorum.cluster.VoterLists;
 import io.kvorum.cluster.VoterState;
 import io.kvorum.cluster.VotingRights;
@@ -12,6 +14,7 @@ import io.kvorum.ring.Placement;
 import io.kvorum.testing.FaultyDisk;
 import io.kvorum.testing.ManualClock;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -41,7 +44,7 @@ class StartingVoterTest {
         assertThat(StartingFiles.voterUnder(
                         config.node().id(),
                         config.placement(),
-                        StoredState.readVoter(directory(disk()), false),
+                        StoredState.readVoter(directory(disk()), false, () -> 8),
                         directory(disk())))
                 .isEqualTo(state);
     }
@@ -49,20 +52,35 @@ class StartingVoterTest {
     @Test
     void salvage_that_left_records_out_makes_a_new_voter() throws IOException {
         FaultyDisk disk = disk();
-        assertForgotten(StoredState.readVoter(directory(disk), true), disk);
+        assertForgotten(StoredState.readVoter(directory(disk), true, () -> 8), disk);
+    }
+
+    @Test
+    void new_voter_keeps_the_lists_that_name_other_nodes() throws IOException {
+        VoterList list = new VoterList(List.of(state.voter(), new Voter("other", "9".repeat(16))));
+        VoterLists lists = VoterLists.founded(0, list, () -> 1);
+        FaultyDisk disk = disk();
+        directory(disk).write(StateFile.VOTER, state.with(new VotingRights(state.voter(), lists, Map.of())));
+
+        VoterState read = StoredState.readVoter(directory(disk), true, () -> 8);
+
+        assertThat(read.lists()).isEqualTo(lists);
+        assertThat(read.voter()).isNotEqualTo(state.voter());
+        assertThat(directory(disk.afterPowerLoss(() -> false)).read(StateFile.VOTER))
+                .contains(read);
     }
 
     @Test
     void restored_copy_makes_a_new_voter() throws IOException {
         FaultyDisk disk = FaultyDisk.withFiles(Map.of(StateFile.VOTER.name(), file));
-        assertForgotten(StoredState.readVoter(directory(disk), false), disk);
+        assertForgotten(StoredState.readVoter(directory(disk), false, () -> 8), disk);
     }
 
     @Test
     void damage_makes_a_new_voter() throws IOException {
         file[20] ^= 1;
         FaultyDisk disk = disk();
-        assertForgotten(StoredState.readVoter(directory(disk), false), disk);
+        assertForgotten(StoredState.readVoter(directory(disk), false, () -> 8), disk);
     }
 
     @Test
