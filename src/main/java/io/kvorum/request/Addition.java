@@ -51,8 +51,12 @@ public record Addition(long amount, long min, long max) {
         return min <= sum && sum <= max ? OptionalLong.of(sum) : OptionalLong.empty();
     }
 
-    /** Why there is no {@link #sum} for the key in this state. */
-    public KvorumException refusal(ReadAnswer standing, long nowMillis) {
+    /**
+     * Why there is no {@link #sum} for the key in this state.
+     *
+     * @param expectsExpiry whether the add would have given a new key an expiry
+     */
+    public KvorumException refusal(ReadAnswer standing, long nowMillis, boolean expectsExpiry) {
         Sibling value = AnswerJson.onlyValue(standing.versioned());
         OptionalLong found = number(value);
         if (found.isEmpty()) {
@@ -79,6 +83,9 @@ public record Addition(long amount, long min, long max) {
             facts.put("expires", expires);
             facts.put(RETRY_AFTER, Math.max(1, (value.expiresMillis() - nowMillis + 999) / 1_000));
             detail += ". The counter expires at " + expires;
+        } else if (value != null && expectsExpiry) {
+            detail += ". The counter has no expiry, because an add sets one only when it creates the key."
+                    + " Delete the key, or set its expiry";
         }
         return new KvorumException(FailureCode.PRECONDITION_FAILED, detail, facts);
     }

@@ -147,6 +147,11 @@ class MainTest extends CliTest {
             delimiter = '|',
             value = {
                 "set a b                     | did you mean \"put\"?",
+                "set a b                     | kvorum: Unknown command \"set\";",
+                "cluster wrong               | kvorum: Unknown command \"wrong\".",
+                "put a two words             | kvorum: Unexpected argument \"words\".",
+                "list a --prefix b           | Specify PREFIX or --prefix, not both",
+                "watch --prefix a --key b    | Specify PREFIX or --key, not both",
                 "del a                       | did you mean \"delete\"?",
                 "ls                          | did you mean \"list\"?",
                 "gett a                      | did you mean \"get\"?",

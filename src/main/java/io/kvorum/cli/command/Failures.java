@@ -33,9 +33,19 @@ public final class Failures {
             return Exit.USAGE;
         }
         String hint = e instanceof UnmatchedArgumentException unmatched ? Slips.hint(unmatched) : "";
-        String problem = e.getMessage().replaceFirst("\\.$", "") + (hint.isEmpty() ? "." : hint);
+        String problem = problem(e).replaceFirst("\\.$", "") + (hint.isEmpty() ? "." : hint);
         console.error(problem + " See \"" + command + " --help\"", "usage");
         return Exit.USAGE;
+    }
+
+    /** Names the first word that the parser could not place, instead of its index. */
+    private static String problem(ParameterException e) {
+        if (!(e instanceof UnmatchedArgumentException unmatched) || unmatched.isUnknownOption()) {
+            return e.getMessage();
+        }
+        boolean expectsCommand = !e.getCommandLine().getSubcommands().isEmpty();
+        String word = unmatched.getUnmatched().get(0);
+        return (expectsCommand ? "Unknown command" : "Unexpected argument") + " \"" + word + "\"";
     }
 
     /** Reports an exception that a command threw. */

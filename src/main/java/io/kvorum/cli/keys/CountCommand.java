@@ -10,7 +10,6 @@ import io.kvorum.runtime.SystemClock;
 import io.vertx.core.json.JsonObject;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
 
 @Command(
         name = "count",
@@ -24,8 +23,8 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"%nExamples:", "  kvorum count", "  kvorum count user:"})
 public final class CountCommand extends ClientCommand {
-    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Literal key prefix; no wildcards.")
-    private String prefix = "";
+    @Mixin
+    private PrefixArgument prefixArgument;
 
     @Mixin
     private Format.Choice output;
@@ -36,6 +35,7 @@ public final class CountCommand extends ClientCommand {
 
     @Override
     protected void execute() {
+        String prefix = prefixArgument.value(this::usage).orElse("");
         long count = ask(
                 target().options(console()),
                 (session, options) ->

@@ -62,10 +62,15 @@ public interface KeyPrinter {
     /** Aligned columns, which may grow from page to page. */
     final class Columns implements KeyPrinter {
         private final boolean values;
+
+        /** Whether to tell text from JSON, which takes entries with values. */
+        private final boolean types;
+
         private final TextTable table;
 
-        Columns(boolean values) {
+        Columns(boolean values, boolean types) {
             this.values = values;
+            this.types = types;
             // The value comes last, because it may contain spaces.
             this.table = values
                     ? new TextTable("KEY", "BYTES", "TYPE", "CHANGED", "EXPIRES", "VALUE")
@@ -92,8 +97,14 @@ public interface KeyPrinter {
             return table.takeLines();
         }
 
-        private static String type(KeyEntry entry) {
-            return entry.contentType() == null ? null : entry.contentType().replace(" ", "");
+        private String type(KeyEntry entry) {
+            if (entry.contentType() != null) {
+                return entry.contentType().replace(" ", "");
+            }
+            if (!types || entry.siblings().size() != 1 || !Utf8.isValid(entry.value().bytes())) {
+                return null;
+            }
+            return entry.value().isJson() ? "json" : "text";
         }
 
         private static Instant changed(KeyEntry entry) {

@@ -13,7 +13,6 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 @Command(
         name = "list",
@@ -38,13 +37,19 @@ import picocli.CommandLine.Parameters;
             "  kvorum list user: | xargs -n 1 kvorum get"
         })
 public final class ListCommand extends ClientCommand {
-    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Literal key prefix; no wildcards.")
-    private String prefix = "";
+    @Mixin
+    private PrefixArgument prefixArgument;
 
     @Option(
             names = {"-l", "--long"},
             description = "Print a table of key, size, content type, modification time and expiry.")
     private boolean isLong;
+
+    @Option(
+            names = "--types",
+            description = "Like --long, but show \"text\" or \"json\" for values without a content type. This reads the"
+                    + " values.")
+    private boolean types;
 
     @Option(names = "--values", description = "Print the values as well.")
     private boolean values;
@@ -86,6 +91,7 @@ public final class ListCommand extends ClientCommand {
 
     @Override
     protected void execute() {
+        String prefix = prefixArgument.value(this::usage).orElse("");
         if (limit != null && limit < 1) {
             throw usage("--limit must be at least 1, got " + limit);
         }
@@ -97,7 +103,7 @@ public final class ListCommand extends ClientCommand {
                 prefix,
                 key(after),
                 limit == null ? 0 : limit,
-                values,
+                values || (types && !output.json()),
                 target().timeout(),
                 delimiter,
                 partial,
@@ -124,8 +130,8 @@ public final class ListCommand extends ClientCommand {
         if (output.json()) {
             return new KeyPrinter.Document(delimiter != null);
         }
-        if (isLong) {
-            return new KeyPrinter.Columns(values);
+        if (isLong || types) {
+            return new KeyPrinter.Columns(values, types);
         }
         return values ? KeyPrinter.values() : KeyPrinter.keys();
     }

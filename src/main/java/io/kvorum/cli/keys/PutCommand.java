@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -53,6 +54,9 @@ import picocli.CommandLine.Parameters;
 public final class PutCommand extends ClientCommand {
     /** Far above any sensible limit of a node, and still safe to hold twice in memory. */
     private static final int MAX_VALUE_BYTES = 64 << 20;
+
+    /** JSON's booleans and numbers. As text, even "false" and "0" are true in Python and JavaScript. */
+    private static final Pattern JSON_SCALAR = Pattern.compile("true|false|-?(0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d+)?");
 
     @Mixin
     private KeyArgument argument;
@@ -124,7 +128,8 @@ public final class PutCommand extends ClientCommand {
         PutOptions plain = withTtl(new PutOptions(quorum(w), target().timeout(), context, false));
         PutOptions options = ifAbsent ? plain.ifAbsent() : matching(plain, PutOptions::ifMatch, ifMatch);
         String key = argument.keyBefore();
-        byte[] bytes = bytes(argument.after(second, "VALUE"));
+        String typed = argument.after(second, "VALUE");
+        byte[] bytes = bytes(typed);
         Value stored = json ? document(bytes) : new Value(bytes, type);
         PutResult result = askKv(client -> client.put(key, stored, options));
         console()
@@ -132,6 +137,9 @@ public final class PutCommand extends ClientCommand {
                         output.json()
                                 ? result.answer().encodePrettily()
                                 : "stored" + ExpireCommand.until(result) + QuorumText.acknowledged(result.replicas()));
+        if (!json && type == null && !rawValue && !output.json() && JSON_SCALAR.matcher(typed).matches()) {
+            console().tell("The value was stored as text. To store a boolean or a number, pass --json");
+        }
     }
 
     private PutOptions withTtl(PutOptions options) {

@@ -3,6 +3,7 @@ package io.kvorum.cli.watch;
 import io.kvorum.cli.command.ClientCommand;
 import io.kvorum.cli.command.ExitStatusHelp;
 import io.kvorum.cli.command.KeyArgument;
+import io.kvorum.cli.keys.PrefixArgument;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.Format;
 import io.kvorum.cli.terminal.KeySpelling;
@@ -16,8 +17,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 @Command(
         name = "watch",
@@ -53,8 +54,8 @@ public final class WatchCommand extends ClientCommand {
     /** How many events may be buffered for the output or the command. The node holds back the rest, merged by key. */
     private static final int WINDOW = 16;
 
-    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Literal key prefix; no wildcards.")
-    private String prefix;
+    @Mixin
+    private PrefixArgument prefixArgument;
 
     @Option(
             names = KeySpelling.OPTION,
@@ -107,6 +108,7 @@ public final class WatchCommand extends ClientCommand {
     }
 
     private WatchOptions options() {
+        String prefix = prefixArgument.value(this::usage).orElse(null);
         if (key != null && prefix != null) {
             throw usage("Specify PREFIX or " + KeySpelling.OPTION + ", not both");
         }

@@ -54,6 +54,10 @@ class ConditionalCommandsTest extends CliTest {
         run(env, "add", "n").failed(4, "not_a_number");
         assertThat(run(env, "take", "n").succeeded().out()).isEqualTo("text\n");
         run(env, "take", "n").failed(3, "not_found");
+
+        run(env, "add", "n").succeeded();
+        assertThat(run(env, "add", "n", "--max", "1", "--ttl", "1h").err()).contains("has no expiry");
+        assertThat(run(env, "add", "n", "--max", "1").err()).contains("max=1").doesNotContain("expiry");
     }
 
     @Test

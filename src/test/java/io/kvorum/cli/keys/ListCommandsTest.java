@@ -38,6 +38,8 @@ class ListCommandsTest extends CliTest {
         put("user:2", "user:1", "other");
         assertThat(run("list").succeeded().out()).isEqualTo("other\nuser:1\nuser:2\n");
         assertThat(run("list", "user:").succeeded().out()).isEqualTo("user:1\nuser:2\n");
+        assertThat(run("list", "--prefix", "user:").succeeded().out()).isEqualTo("user:1\nuser:2\n");
+        assertThat(run("count", "--prefix", "user:").succeeded().out()).isEqualTo("2\n");
         assertThat(run("list", "none").succeeded().out()).isEmpty();
         assertThat(run("list", "--limit", "2").succeeded().lines()).containsExactly("other", "user:1");
         assertThat(run("list", "--after", "user:1").succeeded().lines()).containsExactly("user:2");
@@ -96,6 +98,21 @@ class ListCommandsTest extends CliTest {
         assertThat(run("list", "-l", "--values", "user:").succeeded().lines().get(1))
                 .endsWith("  Ada Lovelace");
         assertThat(run("list", "-l", "none").succeeded().lines()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"false", "0", "1.5e3"})
+    void text_that_looks_like_json_gets_a_hint_and_shows_its_type(String value) {
+        Outcome asText = run("put", "a", value);
+        run("put", "b", value, "--json").succeeded();
+        run("put", "c", value, "--raw-value").succeeded();
+        run("put", "d", value, "--type", "text/csv").succeeded();
+
+        assertThat(asText.exit()).isZero();
+        assertThat(asText.err()).contains("stored as text", "--json");
+        assertThat(run("list", "--types").succeeded().lines())
+                .map(line -> line.split(" +", -1)[2])
+                .containsExactly("TYPE", "text", "json", "text", "text/csv");
     }
 
     @Test
