@@ -94,7 +94,7 @@ class SecuredCommandsTest extends CliTest {
     void a_token_file_wins_over_the_variable_and_warns_once_when_others_may_read_it() throws IOException {
         Path file = Files.writeString(directory.resolve("token"), "shop\r\n", StandardCharsets.UTF_16);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
-        Outcome put = as("wrong", "put", "shop/a", "1", "--token-file", file.toString());
+        Outcome put = as("wrong", "put", "shop/a", "1", "--raw-value", "--token-file", file.toString());
         assertThat(put.exit()).isZero();
         assertThat(put.err()).containsOnlyOnce("chmod 600");
     }
@@ -112,7 +112,7 @@ class SecuredCommandsTest extends CliTest {
                         ops.key().toString())
                 .succeeded();
         String cert = "--cert=" + ops.certificate();
-        as("", "put", cert, "--key", ops.key().toString(), "--key=a%20b", "1").succeeded();
+        as("", "put", cert, "--key", ops.key().toString(), "--key=a%20b", "1", "--raw-value").succeeded();
         as("", "get", "--key=a%20b", cert, "--cert-key", ops.key().toString()).succeeded();
         as("", "count", "--key=" + ops.key(), cert).succeeded();
         as("", "count", cert).failed(2, "usage");
@@ -187,7 +187,7 @@ class SecuredCommandsTest extends CliTest {
     @Test
     void a_part_of_the_keys_does_not_pass_for_all() {
         Path backup = directory.resolve("backup");
-        as("root", "put", "bank/b", "1").succeeded();
+        as("root", "put", "bank/b", "1", "--raw-value").succeeded();
         assertThat(as("shop", "backup", backup.toString()).err()).contains("can read only some");
         assertThat(backup).doesNotExist();
         assertThat(as("shop", "backup", "--prefix", "shop/").exit()).isZero();

@@ -210,7 +210,7 @@ class KeyCommandsTest extends CliTest {
     void after_two_dashes_nothing_is_an_option() {
         run("put", "--", "--key", "--w").succeeded();
         assertThat(run("get", "-o", "raw", "--", "--key").succeeded().out()).isEqualTo("--w");
-        run("put", "k", "--", "-5").succeeded();
+        run("put", "k", "--raw-value", "--", "-5").succeeded();
         assertThat(run("get", "k").out()).isEqualTo("-5\n");
     }
 
