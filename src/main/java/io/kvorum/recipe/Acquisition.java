@@ -136,7 +136,7 @@ final class Acquisition {
         whenRefused.accept(failure);
         boolean late = failure instanceof TimeoutException;
         mayBeOurs |= late || failure instanceof UnknownOutcomeException;
-        foundHeld = failure instanceof LockHeldException || failure instanceof InProgressException;
+        foundHeld = failure instanceof LockHeldException || failure instanceof KvInProgressException;
         boolean mayPass = late || foundHeld || Retries.isTransient(failure) || awaitsLevel(failure);
         long leftMillis = leftMillis();
         if (mayPass && leftMillis > 0) {

@@ -1,7 +1,5 @@
 package io.kvorum.recipe;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.kvorum.client.GetResult;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientException;
@@ -19,12 +17,9 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.ext.auth.prng.VertxContextPRNG;
 import io.vertx.ext.web.Session;
 import io.vertx.ext.web.sstore.SessionStore;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -269,11 +264,6 @@ public final class KvSessionStore implements SessionStore {
      * cookie into a valid key.
      */
     private String key(String id) {
-        try {
-            return namespace.key(HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(id.getBytes(UTF_8))));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available in this JVM", e);
-        }
+        return namespace.key(Sha256.hex(id));
     }
 }

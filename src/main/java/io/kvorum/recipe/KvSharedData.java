@@ -123,9 +123,9 @@ public final class KvSharedData implements SharedData {
                 .map(lease -> KvLock.of(confinement, name, lease, finishBeforeClose)));
     }
 
-    /** Runs a function once per key, with the default options; see {@link #once(String, Class, Supplier, OnceOptions)}. */
+    /** Runs a function once per key, with the default options; see {@link #once(String, Class, Supplier, KvOnceOptions)}. */
     public <T> Future<T> once(String key, Class<T> type, Supplier<Future<T>> function) {
-        return once(key, type, function, OnceOptions.DEFAULT);
+        return once(key, type, function, KvOnceOptions.DEFAULT);
     }
 
     /**
@@ -135,21 +135,23 @@ public final class KvSharedData implements SharedData {
      *
      * @param type {@code String}, {@code Buffer}, {@code byte[]}, {@code Void}, or any type that Vert.x maps to JSON
      * @param function is called on the caller's context. The key is held until its future completes
-     * @return a future that fails with the function's own failure, or with {@link ResultNotStoredException}. After an
-     *     {@link InProgressException}, a {@link FingerprintMismatchException} or a failure of the cluster, this call has
+     * @return a future that fails with the function's own failure, or with {@link KvResultNotStoredException}. After an
+     *     {@link KvInProgressException}, a {@link KvFingerprintMismatchException} or a failure of the cluster, this call has
      *     not run the function
      */
-    public <T> Future<T> once(String key, Class<T> type, Supplier<Future<T>> function, OnceOptions options) {
+    public <T> Future<T> once(String key, Class<T> type, Supplier<Future<T>> function, KvOnceOptions options) {
         Objects.requireNonNull(type, "type");
         Objects.requireNonNull(function, "function");
         Context caller = vertx.getOrCreateContext();
-        Supplier<Future<OnceResult>> encoding = () -> Objects.requireNonNull(function.get(), "The function passed to once() returned null instead of a future")
+        Supplier<Future<OnceResult>> encoding = () -> Objects.requireNonNull(
+                        function.get(), "The function passed to once() returned null instead of a future")
                 .map(result -> new OnceResult(result, OnceCodec::encode));
         return onceEncoded(key, () -> callOn(caller, encoding), options).map(stored -> OnceCodec.decode(stored, type));
     }
 
     private static <T> Future<T> callOn(Context context, Supplier<Future<T>> function) {
-        return Future.future(result -> context.runOnContext(now -> Future.succeededFuture().compose(begun -> function.get()).onComplete(result)));
+        return Future.future(result -> context.runOnContext(
+                now -> Future.succeededFuture().compose(begun -> function.get()).onComplete(result)));
     }
 
     /**
@@ -158,7 +160,7 @@ public final class KvSharedData implements SharedData {
      * @param function is called on an event loop
      * @return the stored result, which may be null
      */
-    public Future<Value> onceEncoded(String key, Supplier<Future<OnceResult>> function, OnceOptions options) {
+    public Future<Value> onceEncoded(String key, Supplier<Future<OnceResult>> function, KvOnceOptions options) {
         Objects.requireNonNull(key, "key");
         Objects.requireNonNull(options, "options");
         return confinement.run(() -> queues.once(client, key, options).call(() -> confinement.adopt(function.get())));

@@ -21,7 +21,7 @@ final class Once {
     private static final int MIN_ATTEMPTS = 3;
 
     private final Loop loop;
-    private final OnceOptions options;
+    private final KvOnceOptions options;
     private final OnceCallers.Caller caller;
     private final OnceKey key;
     private final Acquisition acquisition;
@@ -29,7 +29,7 @@ final class Once {
     /** Until when the write of the result is retried. Set when the function has returned. */
     private long storeUntilNanos;
 
-    Once(Loop loop, OnceCallers callers, String key, OnceOptions options) {
+    Once(Loop loop, OnceCallers callers, String key, KvOnceOptions options) {
         this.loop = loop;
         this.options = options;
         this.caller = callers.join(key, this::wake);
@@ -44,7 +44,8 @@ final class Once {
     /** See {@link KvSharedData#onceEncoded}. The function's future must complete on the loop. */
     Future<Value> call(Supplier<Future<OnceResult>> function) {
         acquisition.ask();
-        return acquisition.result()
+        return acquisition
+                .result()
                 .andThen(ended -> caller.stopWaiting())
                 .compose(lease -> run(function, lease), this::replay)
                 .andThen(ended -> caller.leave());
@@ -54,10 +55,11 @@ final class Once {
         if (refusal instanceof OnceKey.AlreadyDoneException done) {
             return resultOf(done.entry, null);
         }
-        return Future.failedFuture(refusal instanceof TimeoutException
-                ? new TimeoutException("The function was not run: writing the key " + key.quoted()
-                        + " took longer than its lease. Increase OnceOptions.lease()")
-                : refusal);
+        return Future.failedFuture(
+                refusal instanceof TimeoutException
+                        ? new TimeoutException("The function was not run: writing the key " + key.quoted()
+                                + " took longer than its lease. Increase the option lease")
+                        : refusal);
     }
 
     private Future<Value> resultOf(OnceEntry done, Object ownResult) {
@@ -90,14 +92,17 @@ final class Once {
         OnceEntry done = OnceEntry.done(key.id, options.digest());
         return result.encoded()
                 .compose(value -> finish(done.encodeWith(value), lease))
-                .compose(stored -> resultOf(stored, result.returned()), cause -> storeWithoutResult(done, lease, result, cause));
+                .compose(
+                        stored -> resultOf(stored, result.returned()),
+                        cause -> storeWithoutResult(done, lease, result, cause));
     }
 
     /** Keeps retries from running the function again. This may still find a result: another runner's, or one that was in doubt. */
     private Future<Value> storeWithoutResult(OnceEntry done, Lease lease, OnceResult result, Throwable cause) {
-        return finish(done.encode(), lease).transform(stored -> stored.succeeded() && stored.result().hasResult()
-                ? Future.succeededFuture(stored.result().result())
-                : notStored(cause.getMessage(), result.returned(), cause));
+        return finish(done.encode(), lease)
+                .transform(stored -> stored.succeeded() && stored.result().hasResult()
+                        ? Future.succeededFuture(stored.result().result())
+                        : notStored(cause.getMessage(), result.returned(), cause));
     }
 
     /** Writes a done entry unless the key already has one, and yields the one that is stored. */
@@ -114,7 +119,8 @@ final class Once {
                     ? hasTime || number < MIN_ATTEMPTS
                     : hasTime && Retries.isTransient(failure);
             if (retries) {
-                loop.scheduler().after(loop.backoffMillis(number), () -> follow(readAndWrite(done), number + 1, done, stored));
+                loop.scheduler()
+                        .after(loop.backoffMillis(number), () -> follow(readAndWrite(done), number + 1, done, stored));
             } else {
                 stored.fail(failure);
             }
@@ -125,16 +131,20 @@ final class Once {
     private Future<OnceEntry> readAndWrite(Value done) {
         return key.read(null).compose(read -> {
             OnceEntry found = read.found() ? key.entry(read) : null;
-            return found != null && found.isDone() ? Future.succeededFuture(found) : write(done, LeasedKey.ifUnchanged(read));
+            return found != null && found.isDone()
+                    ? Future.succeededFuture(found)
+                    : write(done, LeasedKey.ifUnchanged(read));
         });
     }
 
     private Future<OnceEntry> write(Value done, PutOptions condition) {
-        return loop.client().put(key.key, done, condition.ttl(options.resultTtl())).map(written -> OnceEntry.of(done));
+        return loop.client()
+                .put(key.key, done, condition.ttl(options.resultTtl()))
+                .map(written -> OnceEntry.of(done));
     }
 
     private Future<Value> notStored(String detail, Object result, Throwable cause) {
         String message = "The function for the key " + key.quoted() + " has run, but its result could not be stored. ";
-        return Future.failedFuture(new ResultNotStoredException(message + detail, result, cause));
+        return Future.failedFuture(new KvResultNotStoredException(message + detail, result, cause));
     }
 }

@@ -27,7 +27,7 @@ final class OnceKey extends LeasedKey {
         }
     }
 
-    OnceKey(Loop loop, String key, OnceOptions options, OnceCallers.Caller caller) {
+    OnceKey(Loop loop, String key, KvOnceOptions options, OnceCallers.Caller caller) {
         super(loop, key, options.forLease());
         this.digest = options.digest();
         this.caller = caller;
@@ -35,7 +35,8 @@ final class OnceKey extends LeasedKey {
 
     @Override
     Future<PutResult> take(GetResult read) {
-        // Of a burst of duplicates only the first writes, because concurrent conditional writes to one key slow each other down.
+        // Of a burst of duplicates only the first writes, because concurrent conditional writes to one key slow each
+        // other down.
         return read.found() || caller.latestClaim().isComplete()
                 ? claimIfFree(read)
                 : caller.latestClaim().transform(ended -> read(null)).compose(this::claimIfFree);
@@ -45,7 +46,8 @@ final class OnceKey extends LeasedKey {
         if (read.found() && !isOurs(read)) {
             return refuse(read);
         }
-        // The winner of a race may have another fingerprint or be done, which even a caller that does not wait must learn.
+        // The winner of a race may have another fingerprint or be done, which even a caller that does not wait must
+        // learn.
         return caller.claiming(claim(read))
                 .recover(failure -> failure instanceof ConditionFailedException
                         ? read(null).compose(this::refuse)
@@ -61,20 +63,22 @@ final class OnceKey extends LeasedKey {
     }
 
     private Future<PutResult> inProgress(String holder) {
-        return Future.failedFuture(new InProgressException("The function for the key " + quoted() + " is still being run by "
-                + PlainJson.text(holder) + ". Try again later, or increase maxWait"));
+        return Future.failedFuture(new KvInProgressException("The function for the key " + quoted()
+                + " is still being run by " + PlainJson.text(holder) + ". Try again later, or increase maxWait"));
     }
 
     /** Returns the entry that a read has found. Throws if the key is not for this caller to use. */
     OnceEntry entry(GetResult found) {
         OnceEntry entry = OnceEntry.of(found.value());
         if (!entry.isPending() && !entry.isDone()) {
-            throw new RejectedException("not_an_idempotency_key",
-                    "The key " + quoted() + " contains a value that once() did not write. Delete it, or use another key");
+            throw new RejectedException(
+                    "not_an_idempotency_key",
+                    "The key " + quoted()
+                            + " contains a value that once() did not write. Delete it, or use another key");
         }
         if (entry.contradicts(digest)) {
-            throw new FingerprintMismatchException(
-                    "The key " + quoted() + " was first used with another fingerprint. Use a new key for a different request");
+            throw new KvFingerprintMismatchException("The key " + quoted()
+                    + " was first used with another fingerprint. Use a new key for a different request");
         }
         return entry;
     }

@@ -14,7 +14,9 @@ public final class OnceResult {
     /** Encodes the object, unless it is null, on the calling thread. */
     public OnceResult(Object returned, Function<Object, Value> encoder) {
         this.returned = returned;
-        this.encoded = returned == null ? Future.succeededFuture() : Future.succeededFuture(returned).map(encoder);
+        this.encoded = returned == null
+                ? Future.succeededFuture()
+                : Future.succeededFuture(returned).map(encoder);
     }
 
     /** Returns the function's own object. */

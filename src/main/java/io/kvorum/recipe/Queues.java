@@ -60,9 +60,10 @@ final class Queues implements Shareable {
     }
 
     /** The caller must start the call at once, because only its end removes it. */
-    Once once(KvClient client, String key, OnceOptions options) {
+    Once once(KvClient client, String key, KvOnceOptions options) {
         Loop loop = loop(client);
-        OnceCallers callers = onceCallers.computeIfAbsent(client, first -> new OnceCallers(loop, () -> onceCallers.remove(client)));
+        OnceCallers callers =
+                onceCallers.computeIfAbsent(client, first -> new OnceCallers(loop, () -> onceCallers.remove(client)));
         return new Once(loop, callers, key, options);
     }
 

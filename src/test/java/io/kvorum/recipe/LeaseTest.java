@@ -74,7 +74,8 @@ class LeaseTest {
     void a_wait_is_not_over_while_part_of_its_last_millisecond_is_left() {
         ManualClock clock = new ManualClock();
         Loop exact = new Loop(cluster, clock, time.scheduler(), new Random(1)::nextLong);
-        Acquisition wait = new Acquisition(exact, new LockKey(exact, "job", ONCE.maxWait(Duration.ofSeconds(1))), refusal -> {}, () -> 0);
+        Acquisition wait = new Acquisition(
+                exact, new LockKey(exact, "job", ONCE.maxWait(Duration.ofSeconds(1))), refusal -> {}, () -> 0);
 
         clock.advanceMicros(999_999);
         assertThat(wait.leftMillis()).isEqualTo(1);

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Idempotency keys in virtual time, while runners stall and answers get lost. */
 class OnceTest {
     private static final long PENDING_MILLIS = 30_000;
-    private static final OnceOptions NO_WAIT = OnceOptions.DEFAULT.maxWait(Duration.ZERO);
+    private static final KvOnceOptions NO_WAIT = KvOnceOptions.DEFAULT.maxWait(Duration.ZERO);
 
     private final WatchedCluster cluster = new WatchedCluster();
     private final MemoryKvClient stored = cluster.key("k");
@@ -37,19 +37,20 @@ class OnceTest {
 
     /** A process with a client of its own. While it is paused, its timers do not fire. */
     private final class Program implements Scheduler {
-        private final Loop loop = new Loop(cluster, cluster.time.clock(), this, cluster.program().loop.entropy());
+        private final Loop loop = new Loop(
+                cluster, cluster.time.clock(), this, cluster.program().loop.entropy());
         private final OnceCallers callers = new OnceCallers(loop, () -> {});
         private Future<Void> awake = Future.succeededFuture();
 
         Future<String> once(String result) {
-            return once(Future.succeededFuture(result), OnceOptions.DEFAULT);
+            return once(Future.succeededFuture(result), KvOnceOptions.DEFAULT);
         }
 
-        Future<String> once(Future<String> result, OnceOptions options) {
+        Future<String> once(Future<String> result, KvOnceOptions options) {
             return once("k", result, options);
         }
 
-        Future<String> once(String key, Future<String> result, OnceOptions options) {
+        Future<String> once(String key, Future<String> result, KvOnceOptions options) {
             return new Once(loop, callers, key, options)
                     .call(() -> {
                         runs++;
@@ -77,7 +78,8 @@ class OnceTest {
     }
 
     private Future<String> adaIsRunning() {
-        Future<String> call = ada.once(slow.future(), OnceOptions.DEFAULT.holder("Ada").fingerprint("abc"));
+        Future<String> call =
+                ada.once(slow.future(), KvOnceOptions.DEFAULT.holder("Ada").fingerprint("abc"));
         cluster.time.advance(100);
         assertThat(runs).isOne();
         return call;
@@ -90,8 +92,10 @@ class OnceTest {
     }
 
     private void assertNotStored(Future<?> call, String result) {
-        assertThat(failureOf(call)).hasMessageContaining("has run")
-                .isInstanceOfSatisfying(ResultNotStoredException.class, lost -> assertThat(lost.result()).isEqualTo(result));
+        assertThat(failureOf(call))
+                .hasMessageContaining("has run")
+                .isInstanceOfSatisfying(KvResultNotStoredException.class, lost -> assertThat(lost.result())
+                        .isEqualTo(result));
     }
 
     @Test
@@ -112,11 +116,14 @@ class OnceTest {
         Future<String> call = adaIsRunning();
         JsonObject pending = new JsonObject(stored.value().asText());
         String id = pending.getString("id");
-        assertThat(pending).isEqualTo(JsonObject.of("once", "pending", "holder", "Ada", "id", id, "renewed", false, "fingerprint", digest));
+        assertThat(pending)
+                .isEqualTo(JsonObject.of(
+                        "once", "pending", "holder", "Ada", "id", id, "renewed", false, "fingerprint", digest));
 
         slow.complete(null);
         assertThat(cluster.await(call)).isNull();
-        assertThat(new JsonObject(stored.value().asText())).isEqualTo(JsonObject.of("once", "done", "id", id, "fingerprint", digest, "result", null));
+        assertThat(new JsonObject(stored.value().asText()))
+                .isEqualTo(JsonObject.of("once", "done", "id", id, "fingerprint", digest, "result", null));
         assertThat(cluster.await(bob.once("second"))).isNull();
     }
 
@@ -125,8 +132,10 @@ class OnceTest {
     void a_caller_waits_for_a_function_that_outlasts_its_lease(WatchedCluster.Watching watching) {
         cluster.watching = watching;
         adaIsRunning();
-        Future<String> patient = bob.once(slow.future(), OnceOptions.DEFAULT.maxWait(Duration.ofHours(1)));
-        assertThat(failureOf(bob.once("second"))).isInstanceOf(InProgressException.class).hasMessageContaining("Ada");
+        Future<String> patient = bob.once(slow.future(), KvOnceOptions.DEFAULT.maxWait(Duration.ofHours(1)));
+        assertThat(failureOf(bob.once("second")))
+                .isInstanceOf(KvInProgressException.class)
+                .hasMessageContaining("Ada");
 
         slow.complete("first");
         cluster.time.advance(watching == WatchedCluster.Watching.WORKS ? 40 : 600);
@@ -142,7 +151,8 @@ class OnceTest {
         slow.fail(declined);
 
         assertThat(failureOf(first)).isSameAs(declined);
-        assertThat(cluster.await(bob.once(Future.succeededFuture("second"), NO_WAIT))).isEqualTo("second");
+        assertThat(cluster.await(bob.once(Future.succeededFuture("second"), NO_WAIT)))
+                .isEqualTo("second");
     }
 
     @Test
@@ -173,7 +183,7 @@ class OnceTest {
         Future<String> paused = adaIsRunning();
         Promise<Void> resume = ada.pause();
         Promise<String> slower = Promise.promise();
-        Future<String> successor = bob.once(slower.future(), OnceOptions.DEFAULT);
+        Future<String> successor = bob.once(slower.future(), KvOnceOptions.DEFAULT);
         cluster.time.advance(PENDING_MILLIS + 1000);
         assertThat(runs).isEqualTo(2);
 
@@ -181,7 +191,8 @@ class OnceTest {
         slow.complete("first");
         assertThat(cluster.await(paused)).isEqualTo("first");
         slower.handle(successorFails ? Future.failedFuture("declined") : Future.succeededFuture("second"));
-        assertThat(cluster.await(successor.otherwise(Throwable::getMessage))).isEqualTo(successorFails ? "declined" : "first");
+        assertThat(cluster.await(successor.otherwise(Throwable::getMessage)))
+                .isEqualTo(successorFails ? "declined" : "first");
         assertThat(cluster.await(bob.once("third"))).isEqualTo("first");
     }
 
@@ -208,12 +219,12 @@ class OnceTest {
     @Test
     void another_fingerprint_is_refused_in_a_race_while_pending_and_when_done() {
         Future<String> first = ada.once(slow.future(), NO_WAIT.fingerprint("one"));
-        OnceOptions other = NO_WAIT.fingerprint("other");
-        assertThat(failureOf(bob.once(slow.future(), other))).isInstanceOf(FingerprintMismatchException.class);
-        assertThat(failureOf(ada.once(slow.future(), other))).isInstanceOf(FingerprintMismatchException.class);
+        KvOnceOptions other = NO_WAIT.fingerprint("other");
+        assertThat(failureOf(bob.once(slow.future(), other))).isInstanceOf(KvFingerprintMismatchException.class);
+        assertThat(failureOf(ada.once(slow.future(), other))).isInstanceOf(KvFingerprintMismatchException.class);
         slow.complete("first");
         cluster.await(first);
-        assertThat(failureOf(bob.once(slow.future(), other))).isInstanceOf(FingerprintMismatchException.class);
+        assertThat(failureOf(bob.once(slow.future(), other))).isInstanceOf(KvFingerprintMismatchException.class);
         assertThat(runs).isOne();
     }
 
@@ -221,7 +232,9 @@ class OnceTest {
     @ValueSource(strings = {"\"text\"", "7", "null", "[]", "{\"once\":true}"})
     void a_key_with_another_value_is_refused_and_kept(String json) {
         cluster.await(cluster.put("k", Value.json(json), PutOptions.DEFAULT));
-        assertThat(failureOf(ada.once("first"))).isInstanceOfSatisfying(RejectedException.class, refusal -> assertThat(refusal.codeText()).isEqualTo("not_an_idempotency_key"));
+        assertThat(failureOf(ada.once("first")))
+                .isInstanceOfSatisfying(RejectedException.class, refusal -> assertThat(refusal.codeText())
+                        .isEqualTo("not_an_idempotency_key"));
         assertThat(stored.value()).isEqualTo(Value.json(json));
         assertThat(runs).isZero();
     }
@@ -257,7 +270,8 @@ class OnceTest {
                 return faults.get(random.nextInt(faults.size()));
             });
             List<Future<String>> calls = IntStream.range(0, 4)
-                    .mapToObj(i -> (i < 2 ? ada : bob).once(key, Future.succeededFuture("of " + i), OnceOptions.DEFAULT))
+                    .mapToObj(i ->
+                            (i < 2 ? ada : bob).once(key, Future.succeededFuture("of " + i), KvOnceOptions.DEFAULT))
                     .toList();
             assertThat(calls.stream().map(cluster::await).distinct()).hasSize(1);
             assertThat(runs).isOne();
@@ -267,7 +281,8 @@ class OnceTest {
     @Test
     void waiting_for_many_keys_takes_few_watches_and_a_bounded_rate_of_reads() {
         List<Future<String>> calls = Stream.of(ada, bob)
-                .flatMap(program -> IntStream.range(0, 1000).mapToObj(i -> program.once("k" + i, slow.future(), OnceOptions.DEFAULT)))
+                .flatMap(program -> IntStream.range(0, 1000)
+                        .mapToObj(i -> program.once("k" + i, slow.future(), KvOnceOptions.DEFAULT)))
                 .toList();
         cluster.time.advance(1000);
         cluster.requests = 0;

@@ -104,7 +104,8 @@ final class AsyncClient implements AsyncKvorum {
     }
 
     @Override
-    public <T> CompletionStage<T> once(String key, Class<T> type, Supplier<? extends CompletionStage<T>> function, OnceOptions options) {
+    public <T> CompletionStage<T> once(
+            String key, Class<T> type, Supplier<? extends CompletionStage<T>> function, OnceOptions options) {
         return caller.stage(calls.once(key, type, function, options));
     }
 

@@ -114,7 +114,8 @@ public interface AsyncKvorum {
      * See {@link Kvorum#once(String, Class, Supplier, OnceOptions)}. The function is called where stages complete, and the
      * key is held until its stage completes. Once it has begun, its result is stored even if the call is cancelled.
      */
-    default <T> CompletionStage<T> once(String key, Class<T> type, Supplier<? extends CompletionStage<T>> function, OnceOptions options) {
+    default <T> CompletionStage<T> once(
+            String key, Class<T> type, Supplier<? extends CompletionStage<T>> function, OnceOptions options) {
         throw new UnsupportedOperationException("This client does not support once()");
     }
 

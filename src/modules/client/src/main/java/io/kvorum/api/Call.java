@@ -24,7 +24,12 @@ record Call<A, T>(
         Consumer<A> discard,
         UnaryOperator<Throwable> failure) {
 
-    Call(String name, boolean isWrite, Function<ApplicationThread, Future<A>> request, Function<A, T> result, Consumer<A> discard) {
+    Call(
+            String name,
+            boolean isWrite,
+            Function<ApplicationThread, Future<A>> request,
+            Function<A, T> result,
+            Consumer<A> discard) {
         this(name, isWrite, request, result, discard, UnaryOperator.identity());
     }
 

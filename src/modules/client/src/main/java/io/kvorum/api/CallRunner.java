@@ -70,8 +70,7 @@ final class CallRunner {
         try {
             return ThreadBridge.await(answer, call.discard(), e -> ExceptionTranslator.interrupted(call.isWrite(), e));
         } catch (RuntimeException e) {
-            Throwable failure =
-                    call.translate(e instanceof CompletionException ? e.getCause() : e);
+            Throwable failure = call.translate(e instanceof CompletionException ? e.getCause() : e);
             if (failure instanceof Error error) {
                 throw error;
             }

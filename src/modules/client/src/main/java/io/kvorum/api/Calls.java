@@ -148,7 +148,8 @@ final class Calls {
     }
 
     /** Counts as a read, because a pending entry whose function never began has no lasting effect. */
-    <T> Call<?, T> once(String key, Class<T> type, Supplier<? extends CompletionStage<T>> function, OnceOptions options) {
+    <T> Call<?, T> once(
+            String key, Class<T> type, Supplier<? extends CompletionStage<T>> function, OnceOptions options) {
         Objects.requireNonNull(key, "key");
         Objects.requireNonNull(type, "type");
         OnceFunction run = new OnceFunction(function, conversion);
@@ -156,7 +157,9 @@ final class Calls {
                 "once",
                 false,
                 thread -> shared.onceEncoded(key, () -> run.runOn(thread, caller), options.forOnce()),
-                stored -> stored == null || type == Void.class ? null : conversion.of(key).decode(stored, type),
+                stored -> stored == null || type == Void.class
+                        ? null
+                        : conversion.of(key).decode(stored, type),
                 stored -> {},
                 run::explain);
     }

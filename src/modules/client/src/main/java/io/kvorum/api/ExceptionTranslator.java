@@ -21,13 +21,13 @@ final class ExceptionTranslator {
         if (failure instanceof io.kvorum.recipe.LockHeldException) {
             return new LockHeldException(failure.getMessage());
         }
-        if (failure instanceof io.kvorum.recipe.InProgressException) {
+        if (failure instanceof io.kvorum.recipe.KvInProgressException) {
             return new InProgressException(failure.getMessage());
         }
-        if (failure instanceof io.kvorum.recipe.FingerprintMismatchException) {
+        if (failure instanceof io.kvorum.recipe.KvFingerprintMismatchException) {
             return new FingerprintMismatchException(failure.getMessage());
         }
-        if (failure instanceof io.kvorum.recipe.ResultNotStoredException lost) {
+        if (failure instanceof io.kvorum.recipe.KvResultNotStoredException lost) {
             return new ResultNotStoredException(lost.getMessage(), lost.result(), of(lost.getCause(), true));
         }
         return failure instanceof TimeoutException ? new UnavailableException(failure.getMessage()) : failure;

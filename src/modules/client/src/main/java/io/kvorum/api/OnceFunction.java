@@ -38,10 +38,15 @@ final class OnceFunction {
     private Future<OnceResult> begin() {
         begun = true;
         try {
-            CompletionStage<?> stage = Objects.requireNonNull(function.get(), "The function passed to once() returned null instead of a stage");
-            Future.fromCompletionStage(stage).onComplete(
-                    result -> outcome.complete(new OnceResult(result, conversion::encode)),
-                    thrown -> outcome.fail(thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown));
+            CompletionStage<?> stage = Objects.requireNonNull(
+                    function.get(), "The function passed to once() returned null instead of a stage");
+            Future.fromCompletionStage(stage)
+                    .onComplete(
+                            result -> outcome.complete(new OnceResult(result, conversion::encode)),
+                            thrown -> outcome.fail(
+                                    thrown instanceof CompletionException && thrown.getCause() != null
+                                            ? thrown.getCause()
+                                            : thrown));
         } catch (Throwable thrown) {
             outcome.tryFail(thrown);
         }
@@ -60,7 +65,10 @@ final class OnceFunction {
         return ended.succeeded()
                 ? new ResultNotStoredException(
                         "The function has run, but the thread was interrupted or the client was closed before its result"
-                                + " was known to be stored", ended.result().returned(), failure)
-                : new UnknownOutcomeException("The client was closed while the function was running. Its result will not be stored");
+                                + " was known to be stored",
+                        ended.result().returned(),
+                        failure)
+                : new UnknownOutcomeException(
+                        "The client was closed while the function was running. Its result will not be stored");
     }
 }

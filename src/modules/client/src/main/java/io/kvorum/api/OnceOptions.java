@@ -8,11 +8,11 @@ import java.time.Duration;
  */
 public final class OnceOptions {
     /** A TTL of one day, a lease of 20 seconds, a margin of 10 seconds, and a wait of 10 seconds more than those two. */
-    public static final OnceOptions DEFAULT = new OnceOptions(io.kvorum.recipe.OnceOptions.DEFAULT);
+    public static final OnceOptions DEFAULT = new OnceOptions(io.kvorum.recipe.KvOnceOptions.DEFAULT);
 
-    private final io.kvorum.recipe.OnceOptions options;
+    private final io.kvorum.recipe.KvOnceOptions options;
 
-    private OnceOptions(io.kvorum.recipe.OnceOptions options) {
+    private OnceOptions(io.kvorum.recipe.KvOnceOptions options) {
         this.options = options;
     }
 
@@ -46,7 +46,7 @@ public final class OnceOptions {
         return new OnceOptions(options.holder(text));
     }
 
-    io.kvorum.recipe.OnceOptions forOnce() {
+    io.kvorum.recipe.KvOnceOptions forOnce() {
         return options;
     }
 }

@@ -1,12 +1,12 @@
 package io.kvorum.recipe;
 
 /** Indicates that the function of {@code once} has run, but that its result is not known to be stored. */
-public final class ResultNotStoredException extends RuntimeException {
+public final class KvResultNotStoredException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final transient Object result;
 
-    ResultNotStoredException(String message, Object result, Throwable cause) {
+    KvResultNotStoredException(String message, Object result, Throwable cause) {
         super(message, cause, false, false);
         this.result = result;
     }

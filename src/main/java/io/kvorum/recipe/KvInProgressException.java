@@ -1,10 +1,10 @@
 package io.kvorum.recipe;
 
 /** Indicates that another caller's function was still running when the wait of {@code once} ended. Nothing was run. */
-public final class InProgressException extends RuntimeException {
+public final class KvInProgressException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    InProgressException(String message) {
+    KvInProgressException(String message) {
         super(message, null, false, false);
     }
 }

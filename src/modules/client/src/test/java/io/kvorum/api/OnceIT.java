@@ -1,0 +1,112 @@
+package io.kvorum.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+/** The threads, exceptions and values of {@code once}. {@code OnceTest} has the runners that die or stall. */
+class OnceIT extends OneNode {
+    private static final OnceOptions NO_WAIT = OnceOptions.DEFAULT.maxWait(Duration.ZERO);
+
+    private static <T> T neverRuns() {
+        throw new AssertionError("The function ran again");
+    }
+
+    private static <T> void assertReplayed(Class<T> type, T result) throws Exception {
+        assertThat(kv.once(type.getName(), type, () -> result)).isEqualTo(result);
+        assertThat(TestNode.result(kv.async().once(type.getName(), type, OnceIT::neverRuns)))
+                .isEqualTo(result);
+    }
+
+    private static void assertNotStored(Throwable thrown, Object result) {
+        assertThat(thrown).isInstanceOfSatisfying(ResultNotStoredException.class, lost -> assertThat(lost.result())
+                .isSameAs(result));
+    }
+
+    @Test
+    void every_kind_of_result_is_replayed() throws Exception {
+        assertReplayed(Order.class, new Order("tea", 2));
+        assertReplayed(BigDecimal.class, new BigDecimal("19.90"));
+        assertReplayed(String.class, "null");
+        assertReplayed(byte[].class, new byte[] {-1, 0});
+        assertReplayed(Boolean.class, false);
+        assertReplayed(Void.class, null);
+    }
+
+    @Test
+    void the_function_runs_on_the_calling_thread_while_duplicates_are_refused() {
+        Supplier<String> function = () -> {
+            assertThatThrownBy(() -> kv.once("busy", String.class, OnceIT::neverRuns, NO_WAIT))
+                    .isInstanceOf(InProgressException.class);
+            assertThatThrownBy(() -> kv.once("busy", String.class, OnceIT::neverRuns, NO_WAIT.fingerprint("b")))
+                    .isInstanceOf(FingerprintMismatchException.class);
+            return Thread.currentThread().getName();
+        };
+        assertThat(kv.once("busy", String.class, function, OnceOptions.DEFAULT.fingerprint("a")))
+                .isEqualTo(Thread.currentThread().getName());
+    }
+
+    @Test
+    void the_exception_of_a_function_is_passed_on_unchanged_and_frees_the_key() {
+        RuntimeException wrapped = new CompletionException(new TimeoutException());
+        Supplier<String> throwing = () -> {
+            throw wrapped;
+        };
+        assertThatThrownBy(() -> kv.once("throws", String.class, throwing)).isSameAs(wrapped);
+        assertThatThrownBy(() -> TestNode.result(
+                        kv.async().once("throws", String.class, () -> CompletableFuture.failedFuture(wrapped))))
+                .cause()
+                .isSameAs(wrapped.getCause());
+        assertThat(kv.get("throws")).isEmpty();
+    }
+
+    @Test
+    void a_result_that_is_too_large_comes_with_the_exception() {
+        byte[] large = new byte[1 << 20];
+        assertNotStored(catchThrowable(() -> kv.once("large", byte[].class, () -> large)), large);
+        assertNotStored(catchThrowable(() -> kv.once("large", byte[].class, OnceIT::neverRuns)), null);
+    }
+
+    @Test
+    void a_result_is_stored_although_its_thread_is_interrupted_and_its_client_closed() {
+        try (Kvorum own = node.client().build()) {
+            Object result;
+            try {
+                result = own.once("interrupted", String.class, () -> {
+                    Thread.currentThread().interrupt();
+                    return "paid";
+                });
+            } catch (ResultNotStoredException notYet) {
+                result = notYet.result();
+            }
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(result).isEqualTo("paid");
+        }
+        assertThat(kv.once("interrupted", String.class, OnceIT::neverRuns, NO_WAIT))
+                .isEqualTo("paid");
+    }
+
+    @Test
+    void a_result_is_stored_although_its_call_was_cancelled() throws Exception {
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        CompletableFuture<String> payment = new CompletableFuture<>();
+        CompletionStage<String> call = kv.async().once("cancelled", String.class, () -> {
+            begun.complete(null);
+            return payment;
+        });
+        TestNode.result(begun);
+        call.toCompletableFuture().cancel(true);
+        payment.complete("paid");
+
+        assertThat(kv.once("cancelled", String.class, OnceIT::neverRuns)).isEqualTo("paid");
+    }
+}
