@@ -52,6 +52,7 @@ public final class AddressCache {
         private final Set<Promise<List<String>>> waiting = new LinkedHashSet<>();
         private List<String> addresses = List.of();
         private boolean isLookingUp;
+        private long askedNanos;
         private long answeredNanos;
         private long graceEndsNanos;
     }
@@ -114,7 +115,10 @@ public final class AddressCache {
             isDue = !host.isLookingUp && (host.addresses.isEmpty() || age >= refreshNanos);
             if (isDue) {
                 host.isLookingUp = true;
-                host.graceEndsNanos = age < 2 * refreshNanos ? now : now + graceNanos;
+                // A name server that missed the grace last time would only delay each call after a pause.
+                boolean wasSlow = host.answeredNanos - host.askedNanos > graceNanos;
+                host.askedNanos = now;
+                host.graceEndsNanos = age < 2 * refreshNanos || wasSlow ? now : now + graceNanos;
             }
             long waitMillis = host.addresses.isEmpty()
                     ? Math.max(1, patienceMillis)

@@ -155,4 +155,17 @@ class AddressCacheTest {
         assertThat(await(afterPause)).containsExactly("a");
         assertThat(ask().result()).containsExactly("a");
     }
+
+    @Test
+    @ExtendWith(VertxExtension.class)
+    void an_idle_client_does_not_wait_for_a_name_server_that_was_slow_before(Vertx vertx) {
+        cache = AddressCache.forClient(vertx, names, clock::nanoTime, scheduler);
+        ask();
+        pass(3000);
+        answer("a");
+        pass(60_000);
+        assertThat(ask().result()).containsExactly("a");
+        answer("b");
+        assertThat(ask().result()).containsExactly("b");
+    }
 }
