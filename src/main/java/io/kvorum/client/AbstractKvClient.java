@@ -68,6 +68,13 @@ abstract class AbstractKvClient implements KvClient, Batches.Transport {
     }
 
     @Override
+    public KvMirror mirror(WatchOptions options) {
+        KvMirror mirror = KvClient.super.mirror(options);
+        mirror.limitWait(vertx, options, defaultTimeout);
+        return mirror;
+    }
+
+    @Override
     public Future<PutResult> put(String key, Value value, PutOptions options) {
         return Requests.guarded(() -> put(KvRequest.put(key, value, options)));
     }

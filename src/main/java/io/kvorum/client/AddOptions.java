@@ -18,7 +18,7 @@ public record AddOptions(QuorumLevel w, Duration timeout, Duration ttl, Instant 
     public static final AddOptions DEFAULT = new AddOptions(null, null, null, null, null, null);
 
     public AddOptions {
-        KvClientOptions.checkTimeout(timeout);
+        timeout = KvClientOptions.checkedTimeout(timeout);
         if (ttl != null && ttl.toMillis() < 1) {
             throw new IllegalArgumentException("The TTL must be at least 1 ms, got " + ttl);
         }

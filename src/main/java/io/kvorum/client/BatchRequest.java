@@ -8,6 +8,7 @@ import io.kvorum.client.protocol.Documents;
 import io.kvorum.client.protocol.Failure;
 import io.kvorum.client.protocol.KvRequest;
 import io.kvorum.client.protocol.Messages;
+import io.kvorum.client.protocol.Requests;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.request.Operation;
 import io.kvorum.request.RequestFields;
@@ -131,6 +132,26 @@ public final class BatchRequest {
     /** Returns the request's timeout, or null for the client's default. */
     Duration timeout() {
         return request.timeout();
+    }
+
+    /** Returns the timeout that the item asks of the node, or 0 if it has none. */
+    long nodeTimeoutMillis() {
+        return item.getLong(RequestFields.TIMEOUT.name(), 0L);
+    }
+
+    /**
+     * Returns this request, or a copy that asks the node for no more time than the limit.
+     *
+     * @param ofBatch the timeout that an item without its own inherits; null for the node's default
+     */
+    BatchRequest within(long limitMillis, Duration ofBatch) {
+        Duration asked = timeout() != null ? timeout() : ofBatch;
+        if (asked == null || Requests.nodeBudgetMillis(asked.toMillis()) <= limitMillis) {
+            return this;
+        }
+        BatchRequest copy = new BatchRequest(request, single, parser);
+        copy.item.put(RequestFields.TIMEOUT.name(), limitMillis);
+        return copy;
     }
 
     /** Returns the item to send to the node, or null if the request cannot be sent. */

@@ -1,11 +1,14 @@
 package io.kvorum.client;
 
 import io.kvorum.client.protocol.Failure;
+import io.kvorum.client.protocol.TimeoutLimit;
 import io.kvorum.failure.FailureCode;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * One {@link KvClient#batch} call, split into parts that a node can run at once. The parts are sent one after another,
@@ -28,6 +31,9 @@ final class Batches {
 
     /** Once a login has failed, no further parts are sent, because each would count as another failed login. */
     private KvClientException failedLogin;
+
+    /** The lowest limit for which a node has refused an item. Items are sent again only when it falls. */
+    private long limitMillis = TimeoutLimit.NONE;
 
     /** The port that sends one part to a node. */
     @FunctionalInterface
@@ -71,6 +77,7 @@ final class Batches {
 
     private Future<Void> from(int first) {
         List<Integer> part = new ArrayList<>();
+        Map<String, Long> timeouts = new HashMap<>();
         int next = first;
         long bytes = 0;
         while (next < outcomes.length && part.size() < MAX) {
@@ -80,6 +87,12 @@ final class Batches {
             } else {
                 bytes += request.valueBytes();
                 if (bytes > MAX_BYTES && !part.isEmpty()) {
+                    break;
+                }
+                // If the node refuses an item's timeout, it must refuse the key's later items too, or they would
+                // overtake it.
+                Long earlier = timeouts.put(request.key(), request.nodeTimeoutMillis());
+                if (earlier != null && earlier != request.nodeTimeoutMillis()) {
                     break;
                 }
                 part.add(next);
@@ -123,8 +136,13 @@ final class Batches {
         if (transport == null) {
             return oneByOne(part, 0);
         }
+        Duration timeout = timeout(part);
         return transport
-                .send(part.stream().map(requests::get).toList(), timeout(part))
+                .send(
+                        part.stream()
+                                .map(index -> requests.get(index).within(limitMillis, timeout))
+                                .toList(),
+                        timeout)
                 .compose(answers -> answered(part, answers), failure -> failed(part, (KvClientException) failure));
     }
 
@@ -144,8 +162,12 @@ final class Batches {
     }
 
     private Future<Boolean> answered(List<Integer> part, List<BatchOutcome> answers) {
+        long sentWithin = limitMillis;
         for (int i = 0; i < part.size(); i++) {
-            outcomes[part.get(i)] = answers.get(i);
+            BatchOutcome answer = answers.get(i);
+            long named = TimeoutLimit.namedBy(answer == null ? null : answer.failure());
+            limitMillis = Math.min(limitMillis, named);
+            outcomes[part.get(i)] = named < sentWithin ? null : answer;
         }
         List<Integer> unsent =
                 part.stream().filter(index -> outcomes[index] == null).toList();

@@ -18,7 +18,7 @@ public record DeleteOptions(QuorumLevel w, Duration timeout, String context, Str
     public static final DeleteOptions DEFAULT = new DeleteOptions(null, null, null);
 
     public DeleteOptions {
-        KvClientOptions.checkTimeout(timeout);
+        timeout = KvClientOptions.checkedTimeout(timeout);
         ifMatch = Conditions.spelt(ifMatch, ETags::ofIfMatch);
     }
 

@@ -7,6 +7,7 @@ import io.kvorum.client.protocol.Failure;
 import io.kvorum.client.protocol.KvRequest;
 import io.kvorum.client.protocol.Messages;
 import io.kvorum.client.protocol.Requests;
+import io.kvorum.client.protocol.TimeoutLimit;
 import io.kvorum.client.watch.WatchTransport;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.request.Operation;
@@ -31,8 +32,7 @@ final class EventBusKvClient extends AbstractKvClient {
     private final Addresses addresses;
 
     EventBusKvClient(Vertx vertx, String nodeId, Duration defaultTimeout) {
-        super(vertx, defaultTimeout);
-        KvClientOptions.checkTimeout(defaultTimeout);
+        super(vertx, KvClientOptions.checkedTimeout(defaultTimeout));
         this.addresses = new Addresses(nodeId);
     }
 
@@ -125,7 +125,14 @@ final class EventBusKvClient extends AbstractKvClient {
                 .request(address, request, delivery)
                 .compose(
                         reply -> Future.succeededFuture(parse(address, reply.body(), write, parser)),
-                        failure -> Future.failedFuture(noReply(address, write, millis, failure)));
+                        failure -> Future.failedFuture(noReply(address, write, millis, failure)))
+                .recover(failure -> {
+                    String field = RequestFields.TIMEOUT.name();
+                    long limit = TimeoutLimit.namedBy(failure);
+                    return limit < request.getLong(field, 0L)
+                            ? ask(operation, request.put(field, limit), timeout, write, parser)
+                            : Future.failedFuture(failure);
+                });
     }
 
     private static <T> T parse(String address, Object body, boolean write, Function<JsonObject, T> parser) {

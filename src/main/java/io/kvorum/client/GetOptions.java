@@ -24,7 +24,7 @@ public record GetOptions(QuorumLevel r, Duration timeout, Duration maxWait, Stri
      * @throws IllegalArgumentException if a duration is out of range, or the ETag is malformed or given without a wait
      */
     public GetOptions {
-        KvClientOptions.checkTimeout(timeout);
+        timeout = KvClientOptions.checkedTimeout(timeout);
         if (maxWait != null && maxWait.isNegative()) {
             throw new IllegalArgumentException("The wait time must not be negative, got " + maxWait);
         }

@@ -45,6 +45,9 @@ public record KvClientOptions(
         boolean discover) {
     static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
 
+    /** Stands for any longer timeout, whose deadline in nanoseconds could overflow. */
+    private static final Duration LONGEST_TIMEOUT = Duration.ofDays(36_500);
+
     /**
      * Validates the options.
      *
@@ -57,9 +60,9 @@ public record KvClientOptions(
             throw new IllegalArgumentException("The client needs at least one endpoint");
         }
         endpoints.forEach(Endpoint::parse);
-        checkTimeout(timeout);
-        checkTimeout(connectTimeout);
-        checkTimeout(backoff);
+        timeout = checkedTimeout(timeout);
+        connectTimeout = checkedTimeout(connectTimeout);
+        backoff = checkedTimeout(backoff);
         checkPositive("connections", connections);
         checkPositive("waitQueue", waitQueue);
         checkPositive("maxAnswerBytes", maxAnswerBytes);
@@ -339,10 +342,14 @@ public record KvClientOptions(
     }
 
     /** Checks that a timeout is at least 1 ms, or null for the default. */
-    static void checkTimeout(Duration timeout) {
+    static Duration checkedTimeout(Duration timeout) {
+        if (timeout != null && timeout.compareTo(LONGEST_TIMEOUT) > 0) {
+            return LONGEST_TIMEOUT;
+        }
         if (timeout != null && timeout.toMillis() < 1) {
             throw new IllegalArgumentException("The timeout must be at least 1 ms, got " + timeout);
         }
+        return timeout;
     }
 
     private static void checkPositive(String option, int value) {

@@ -210,7 +210,7 @@ public final class KvConnection implements AutoCloseable {
 
     /**
      * See {@link KvClient#mirror(WatchOptions)}. Returns once the mirror is fully loaded. Fails if no node serves its
-     * watch within the timeout.
+     * watch within the timeout, unless it is {@link WatchOptions#optional(boolean) optional}.
      */
     public KvMirror mirror(WatchOptions options) {
         return call(() -> startMirror(options));
@@ -307,20 +307,24 @@ public final class KvConnection implements AutoCloseable {
 
     Future<Watch> startWatch(WatchOptions options, Consumer<WatchEvent> listener) {
         Objects.requireNonNull(listener, "listener");
-        return open(options).start(listener, toldByTheWatch -> {});
+        return open(limited(options)).start(listener, toldByTheWatch -> {});
     }
 
     Future<KvMirror> startMirror(WatchOptions options) {
-        Watch watch = open(KvMirror.watchOf(options));
+        Watch watch = open(KvMirror.watchOf(limited(options)));
         KvMirror mirror = new KvMirror(watch::close);
         Future<Watch> unused = watch.start(mirror::apply, mirror::end);
+        mirror.limitWait(vertx, options, timeout);
         return mirror.ready();
     }
 
     /** Applies the client's timeout by default, because a blocked caller must not wait forever for a cluster that is down. */
+    private WatchOptions limited(WatchOptions options) {
+        return options.timeout() == null ? options.timeout(timeout) : options;
+    }
+
     private Watch open(WatchOptions options) {
-        WatchOptions limited = options.timeout() == null ? options.timeout(timeout) : options;
-        return new Watch(client.watch(limited), bridge.listeners());
+        return new Watch(client.watch(options), bridge.listeners());
     }
 
     private <T> T call(Supplier<Future<T>> request) {

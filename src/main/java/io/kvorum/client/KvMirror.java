@@ -9,11 +9,14 @@ import io.kvorum.port.Clock;
 import io.kvorum.runtime.SystemClock;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -50,6 +53,12 @@ public final class KvMirror implements AutoCloseable {
     private volatile long syncedNanos;
     private volatile boolean closed;
 
+    /** Whether the last event was anything but the report of an outage. A load that makes progress is awaited, however long it takes. */
+    private volatile boolean receiving;
+
+    /** Whether an optional mirror's timeout has passed, so that an outage makes it ready. */
+    private volatile boolean waitedEnough;
+
     /**
      * During a resync, the keys that it has not delivered yet; otherwise null. Like {@link #bytes}, this is confined to
      * the thread that applies events.
@@ -75,7 +84,29 @@ public final class KvMirror implements AutoCloseable {
         if (options.since() != null) {
             throw new IllegalArgumentException("A mirror always loads all keys and cannot resume; do not set since()");
         }
-        return options.state(true);
+        return options.state(true).timeout(options.optional() ? null : options.timeout());
+    }
+
+    /** Limits the wait for {@link #ready()} if the mirror is optional. */
+    void limitWait(Vertx vertx, WatchOptions options, Duration defaultTimeout) {
+        if (options.optional()) {
+            Duration timeout = Objects.requireNonNullElse(options.timeout(), defaultTimeout);
+            long timer = vertx.setTimer(timeout.toMillis(), due -> stopWaiting());
+            ready().onComplete(ended -> vertx.cancelTimer(timer));
+        }
+    }
+
+    void stopWaiting() {
+        waitedEnough = true;
+        startWithoutKeysIfDue();
+    }
+
+    private void startWithoutKeysIfDue() {
+        if (waitedEnough && !receiving && ready.tryComplete(this)) {
+            LOG.warn(
+                    "An optional mirror has started without its keys, and keeps trying to load them. {}",
+                    status.reason());
+        }
     }
 
     /** Returns the entry for a key, or null if the key has no value. The key must include the prefix. */
@@ -102,7 +133,7 @@ public final class KvMirror implements AutoCloseable {
     /**
      * Returns a future that completes when the mirror is first fully loaded, or fails if the mirror ends before then.
      * Without a {@link WatchOptions#timeout(java.time.Duration) timeout}, it waits for as long as the cluster is
-     * unreachable.
+     * unreachable. An {@link WatchOptions#optional(boolean) optional} mirror is also ready if an outage outlasts the timeout.
      */
     public Future<KvMirror> ready() {
         return ready.future();
@@ -133,7 +164,7 @@ public final class KvMirror implements AutoCloseable {
         return new MirrorStatus(State.STALE, syncedAt, reason, null);
     }
 
-    /** Adds a listener for changes after the initial load. The map is updated before the listener is called. */
+    /** Adds a listener for changes once the mirror is ready. The map is updated before the listener is called. */
     public KvMirror onChange(Consumer<MirrorChange> listener) {
         changeListeners.add(listener);
         return this;
@@ -166,6 +197,8 @@ public final class KvMirror implements AutoCloseable {
             case SYNCED -> synced();
             case STALE -> behind(event.problem().detail(), event.problem());
         }
+        receiving = event.type() != WatchEvent.Type.STALE;
+        startWithoutKeysIfDue();
     }
 
     private void set(String key, KeyEntry after) {
@@ -189,7 +222,7 @@ public final class KvMirror implements AutoCloseable {
         } else {
             entries.put(key, after);
         }
-        if (status.syncedAt() != null) {
+        if (ready().succeeded()) {
             tell(changeListeners, new MirrorChange(key, before, after));
         }
     }
@@ -225,7 +258,7 @@ public final class KvMirror implements AutoCloseable {
         if (status.state() == State.ENDED) {
             return;
         }
-        if (failure != null && status.syncedAt() != null) {
+        if (failure != null && ready().succeeded()) {
             LOG.warn("A mirror has stopped updating. {}", failure.getMessage());
         }
         publish(ended(failure));

@@ -41,7 +41,7 @@ public record ListOptions(
         if (delimiter != null && delimiter.isEmpty()) {
             throw new IllegalArgumentException("The delimiter must not be empty; use null for no delimiter");
         }
-        KvClientOptions.checkTimeout(timeout);
+        timeout = KvClientOptions.checkedTimeout(timeout);
     }
 
     /** Creates options without a start key. */

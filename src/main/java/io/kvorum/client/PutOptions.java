@@ -34,7 +34,7 @@ public record PutOptions(
     public static final PutOptions DEFAULT = new PutOptions(null, null, null, false);
 
     public PutOptions {
-        KvClientOptions.checkTimeout(timeout);
+        timeout = KvClientOptions.checkedTimeout(timeout);
         if (ttl != null && ttl.toMillis() < 1) {
             throw new IllegalArgumentException("The TTL must be at least 1 ms, got " + ttl);
         }

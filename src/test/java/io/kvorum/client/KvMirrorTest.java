@@ -167,4 +167,25 @@ class KvMirrorTest {
         assertThat(mirror.status().state()).isEqualTo(State.ENDED);
         assertThat(mirror.text("a")).isEqualTo("1");
     }
+
+    @Test
+    void an_optional_mirror_is_ready_during_an_outage_and_reports_its_first_keys_as_changes() {
+        hear("stale");
+        mirror.stopWaiting();
+        assertThat(mirror.ready().succeeded()).isTrue();
+        assertThat(mirror.isCurrent()).isFalse();
+
+        hear("resync", "put a 1", "synced");
+        assertThat(changes).containsExactly("a:>1");
+        assertThat(states).containsExactly(State.CURRENT);
+    }
+
+    @Test
+    void an_optional_mirror_waits_for_a_long_load_until_that_breaks() {
+        hear("resync", "put a 1");
+        mirror.stopWaiting();
+        assertThat(mirror.ready().isComplete()).isFalse();
+        hear("stale");
+        assertThat(mirror.ready().succeeded()).isTrue();
+    }
 }

@@ -73,6 +73,11 @@ public final class VirtualClientTime {
         return call;
     }
 
+    /** Lets requests and responses arrive while no time passes. */
+    public void settle() {
+        await(roundTrips());
+    }
+
     public void pass(long millis) {
         for (long passed = 0; passed < millis; passed += STEP_MILLIS) {
             await(Future.<Void>future(done -> vertx.runOnContext(now -> {

@@ -21,6 +21,13 @@ public final class EndpointStats {
 
     private static final long REFUSAL_MEMORY_NANOS = SECONDS.toNanos(1);
 
+    /** A limit is forgotten after this time, because the node may have been restarted with a higher one. */
+    private static final long LIMIT_MEMORY_NANOS = SECONDS.toNanos(60);
+
+    /** The limit on timeouts that the node named last, which was at {@link #limitedNanos}. */
+    private volatile long limitMillis;
+
+    private volatile long limitedNanos;
     private volatile boolean saysSick;
     private volatile long readNanos;
     private volatile long writeNanos;
@@ -35,6 +42,7 @@ public final class EndpointStats {
         heardNanos = longAgo;
         promptNanos = longAgo;
         refusedNanos = longAgo;
+        limitedNanos = longAgo;
     }
 
     /** Records a response of any kind, and whether the node reported itself as sick in it. */
@@ -119,5 +127,16 @@ public final class EndpointStats {
     /** Returns the time after which a health probe is overdue. */
     public long probePatienceMillis() {
         return Math.max(MIN_PATIENCE_MILLIS / 2, TOLERANCE * roundTripMillis);
+    }
+
+    /** Records that the node has refused a timeout above this limit. */
+    public void limited(long millis, long nowNanos) {
+        limitMillis = millis;
+        limitedNanos = nowNanos;
+    }
+
+    /** Shortens a timeout to the limit that the node has named lately. */
+    public long withinLimit(long millis, long nowNanos) {
+        return nowNanos - limitedNanos < LIMIT_MEMORY_NANOS ? Math.min(millis, limitMillis) : millis;
     }
 }

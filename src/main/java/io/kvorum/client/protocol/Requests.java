@@ -17,6 +17,9 @@ import java.util.function.Supplier;
 public final class Requests {
     public static final String BINARY = "application/octet-stream";
 
+    /** No node can be configured to allow more. */
+    private static final long MAX_NODE_BUDGET_MILLIS = 600_000;
+
     private Requests() {}
 
     /** Turns a {@link KvClientException} that is thrown while a request is built into a failed future. */
@@ -79,6 +82,6 @@ public final class Requests {
      * node's response, which is more informative than a timeout, arrives before the caller gives up.
      */
     public static long nodeBudgetMillis(long callerMillis) {
-        return Math.max(1, callerMillis - callerMillis / 10);
+        return Math.max(1, Math.min(callerMillis - callerMillis / 10, MAX_NODE_BUDGET_MILLIS));
     }
 }

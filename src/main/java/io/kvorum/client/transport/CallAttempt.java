@@ -1,5 +1,6 @@
 package io.kvorum.client.transport;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.kvorum.client.connection.Endpoint;
@@ -13,9 +14,11 @@ import io.kvorum.client.protocol.Exceptions;
 import io.kvorum.client.protocol.Failure;
 import io.kvorum.client.protocol.KvRequest;
 import io.kvorum.failure.FailureCode;
+import io.kvorum.port.Scheduler;
 import io.kvorum.request.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.http.ConnectionPoolTooBusyException;
+import java.util.concurrent.TimeoutException;
 
 /**
  * One attempt of a {@link RetryingCall} at one endpoint. The attempt probes the endpoint if necessary, is sent alone or in a batch, and
@@ -24,6 +27,12 @@ import io.vertx.core.http.ConnectionPoolTooBusyException;
 final class CallAttempt implements Outbox.Call {
     /** 2 Mbit/s. The network can slow down after it was measured, and a hedge would then make both uploads late. */
     private static final int MAX_UNHEDGED_BYTES_PER_MILLI = 250;
+
+    /**
+     * How long a healthy node may take to respond, however short the caller's deadline. Aborting a request closes its connection, and a
+     * silent endpoint is probed before each call. Without this grace, a short deadline would cost a connection and a probe for each call.
+     */
+    private static final long GRACE_MILLIS = 500;
 
     private final RetryingCall<?> call;
     private final HttpTransport transport;
@@ -63,6 +72,9 @@ final class CallAttempt implements Outbox.Call {
 
     /** Aborts the request. Null as long as nothing can have been sent. */
     Runnable abandon;
+
+    /** Set if the call has ended before its request, and cancelled when that ends too. */
+    private Scheduler.Cancellable plannedAbort = () -> {};
 
     CallAttempt(RetryingCall<?> call, Endpoint endpoint, long heldMillis) {
         this.call = call;
@@ -116,7 +128,7 @@ final class CallAttempt implements Outbox.Call {
     public Future<HttpCall.Answer> sendAlone() {
         try {
             return new SingleRequest(transport, this, call.payload, pending.requestId, call.waitMillis != null)
-                    .send(call.nodeDeadline(share))
+                    .send(call.nodeDeadline(this))
                     .onComplete(this::answered, this::failed);
         } catch (RuntimeException e) {
             // The client has been closed, or the request cannot be built. Either way, nothing was sent.
@@ -128,7 +140,7 @@ final class CallAttempt implements Outbox.Call {
     @Override
     public byte[] send(String batchId, int batchBytes, Runnable abandonItem) {
         pending.requestId = batchId;
-        return BatchItems.json(request(), markSent(batchBytes, abandonItem), call.nodeDeadline(share));
+        return BatchItems.json(request(), markSent(batchBytes, abandonItem), call.nodeDeadline(this));
     }
 
     /**
@@ -211,6 +223,7 @@ final class CallAttempt implements Outbox.Call {
 
     @Override
     public void returned() {
+        plannedAbort.cancel();
         if (open) {
             unsend();
             if (this != call.latest) {
@@ -219,8 +232,8 @@ final class CallAttempt implements Outbox.Call {
         }
     }
 
-    /** Reverts {@link #markSent}, because it has turned out that no node has seen the request. */
-    private void unsend() {
+    /** Reverts {@link #markSent}, because it has turned out that no node has run the request. */
+    void unsend() {
         if (abandon != null && this == call.lastSent) {
             countAsRival(-1);
             call.payload.failed(
@@ -231,6 +244,7 @@ final class CallAttempt implements Outbox.Call {
 
     @Override
     public void answered(HttpCall.Answer answer) {
+        plannedAbort.cancel();
         if (close()) {
             call.answered(this, answer);
         }
@@ -238,6 +252,7 @@ final class CallAttempt implements Outbox.Call {
 
     @Override
     public void failed(Throwable failure) {
+        plannedAbort.cancel();
         if (!open) {
             return;
         }
@@ -245,7 +260,11 @@ final class CallAttempt implements Outbox.Call {
             queueFull();
         } else if (abandon == null || HandshakeAdvice.refusedOurCertificate(failure)) {
             unsend();
-            transport.endpoints().failed(endpoint, sinceNanos);
+            if (share < GRACE_MILLIS && (failure instanceof TimeoutException || ageMillis() >= share)) {
+                ranOutOfTime();
+            } else {
+                transport.endpoints().failed(endpoint, sinceNanos);
+            }
             pending.log().unreachable(endpoint, failure);
             endUnsent();
         } else {
@@ -253,6 +272,38 @@ final class CallAttempt implements Outbox.Call {
             call.unanswered(this, failure);
             abandon.run();
         }
+    }
+
+    /** Makes later calls avoid the endpoint. It counts as silent only if nothing is heard from it until the grace has ended. */
+    void ranOutOfTime() {
+        long halfwayNanos = sinceNanos + MILLISECONDS.toNanos(ageMillis() / 2);
+        transport.endpoints().avoid(endpoint, sinceNanos);
+        afterGrace(() -> {
+            if (!stats.wasHeardSince(halfwayNanos)) {
+                transport.endpoints().failed(endpoint, sinceNanos);
+            }
+        });
+    }
+
+    /** Aborts the request of a call that has ended, unless its response arrives within the grace. */
+    void abortWhenOverdue() {
+        // A large body would take bandwidth from the next call, and a client's only connection would keep it waiting.
+        if (download != null
+                || call.payload.bytes() >= Uploads.MIN_BYTES
+                || transport.options().connections() == 1) {
+            abandon.run();
+        } else {
+            plannedAbort = afterGrace(abandon);
+        }
+    }
+
+    private Scheduler.Cancellable afterGrace(Runnable task) {
+        long leftMillis = GRACE_MILLIS - ageMillis();
+        if (leftMillis > 0) {
+            return pending.timers.after(leftMillis, task);
+        }
+        task.run();
+        return () -> {};
     }
 
     /** Closes the attempt, and returns whether it was still open. */

@@ -1,6 +1,5 @@
 package io.kvorum.client.transport;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.kvorum.client.KvClientException;
@@ -14,12 +13,12 @@ import java.util.List;
 
 /**
  * The deadline and the result of one {@link RetryingCall}. A single timer drives all of the call's waiting, and is never set beyond the
- * deadline, so every call ends in time. A healthy call ends before the timer first fires. Ending the call aborts its open attempts.
+ * deadline, so every call ends in time. A healthy call ends before the timer first fires. Ending the call abandons its open attempts.
  */
 final class PendingCall<T> {
     private final HttpTransport transport;
     private final Payload<T> payload;
-    private final Scheduler timers;
+    final Scheduler timers;
     private final long startNanos;
     final long timeoutMillis;
     final Promise<T> promise = Promise.promise();
@@ -102,11 +101,7 @@ final class PendingCall<T> {
         for (CallAttempt attempt : attempts) {
             if (attempt.open) {
                 log().add(attempt.endpoint, "No response from " + attempt.endpoint + limit);
-                if (attempt.stats.wasHeardSince(attempt.sinceNanos + MILLISECONDS.toNanos(attempt.ageMillis() / 2))) {
-                    transport.endpoints().avoid(attempt.endpoint, attempt.sinceNanos);
-                } else {
-                    transport.endpoints().failed(attempt.endpoint, attempt.sinceNanos);
-                }
+                attempt.ranOutOfTime();
             }
         }
         fail(summary(
@@ -159,7 +154,7 @@ final class PendingCall<T> {
         payload.end();
         for (CallAttempt attempt : attempts) {
             if (attempt.close() && attempt.abandon != null) {
-                attempt.abandon.run();
+                attempt.abortWhenOverdue();
             }
         }
     }

@@ -18,6 +18,7 @@ import io.kvorum.client.protocol.Exceptions;
 import io.kvorum.client.protocol.Failure;
 import io.kvorum.client.protocol.KvRequest;
 import io.kvorum.client.protocol.Requests;
+import io.kvorum.client.protocol.TimeoutLimit;
 import io.kvorum.cluster.Backoff;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.port.Scheduler;
@@ -52,6 +53,7 @@ public final class RetryingCall<T> {
     private static final long MIN_REVIEW_MILLIS = 25;
     private static final long MAX_REVIEW_MILLIS = 500;
     private static final int MAX_UNKNOWN_OUTCOMES = 5;
+    private static final int MAX_REFUSED_DEADLINES = 10;
 
     final HttpTransport transport;
     final Payload<T> payload;
@@ -78,6 +80,7 @@ public final class RetryingCall<T> {
     CallAttempt lastSent;
 
     private int unknownOutcomes;
+    private int refusedDeadlines;
 
     /** Whether the call makes no further attempts, and only waits for the open ones. */
     private boolean halted;
@@ -173,13 +176,14 @@ public final class RetryingCall<T> {
         return payload.isInDoubt() && payload.delayMillis() >= (windowEndsAtDeadline ? 1 : pending.remainingMillis());
     }
 
-    /** Returns the deadline to send with an attempt that may take {@code share} milliseconds, or null for the node's default. */
-    Long nodeDeadline(long share) {
+    /** Returns the deadline to send with an attempt, or null for the node's default. */
+    Long nodeDeadline(CallAttempt attempt) {
         if (!tellsDeadline) {
             return null;
         }
-        // A node rejects a deadline beyond its limit, so a later attempt must not ask for more time than the first.
-        return Requests.nodeBudgetMillis(payload.isWrite() ? pending.remainingMillis() : Math.min(share, firstShare));
+        // A node rejects a deadline beyond its limit, so a later attempt does not ask for more time than the first.
+        long millis = payload.isWrite() ? pending.remainingMillis() : Math.min(attempt.share, firstShare);
+        return attempt.stats.withinLimit(Requests.nodeBudgetMillis(millis), transport.nowNanos());
     }
 
     /** Runs periodically while the latest attempt has no result, and decides whether to keep waiting, hedge it or give up on it. */
@@ -289,6 +293,9 @@ public final class RetryingCall<T> {
             }
             result = payload.read(answer);
         } catch (KvClientException failure) {
+            if (resendWithinLimit(attempt, TimeoutLimit.namedBy(failure))) {
+                return;
+            }
             if (failure.codeText().isEmpty() && !(failure instanceof RejectedException)) {
                 endpoints.failed(attempt.endpoint, attempt.sinceNanos);
             }
@@ -301,6 +308,21 @@ public final class RetryingCall<T> {
             return;
         }
         succeed(attempt, result);
+    }
+
+    /** Repeats an attempt if only its deadline was refused, and returns whether it did. */
+    private boolean resendWithinLimit(CallAttempt attempt, long limitMillis) {
+        if (limitMillis == TimeoutLimit.NONE || halted || ++refusedDeadlines > MAX_REFUSED_DEADLINES) {
+            return false;
+        }
+        attempt.stats.limited(limitMillis, transport.nowNanos());
+        attempt.unsend();
+        if (!acceptEarlier()) {
+            latest.open = false;
+            latest = attempt;
+            beginWhenDue(attempt.endpoint);
+        }
+        return true;
     }
 
     /** Handles an attempt that was sent but got no usable response. */

@@ -146,8 +146,8 @@ public final class WatchFailover {
         }
         if (failure.codeText().equals(FailureCode.LEVEL_NOT_REACHED.code())) {
             // A cluster that has already served the watch has reached the level, so this node just has yet to learn of
-            // it.
-            return begun;
+            // it. An optional mirror may also meet a new cluster in its first moments.
+            return begun || options.optional();
         }
         return failure.retryable() || failure.status() == FailureCode.TOO_MANY_FAILED_LOGINS.status();
     }

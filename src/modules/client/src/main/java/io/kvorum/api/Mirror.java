@@ -23,7 +23,7 @@ public interface Mirror extends AutoCloseable {
      *     later ones
      * @param hasEnded whether it is no longer updated, because it was closed or has failed permanently. Otherwise it
      *     catches up automatically
-     * @param syncedAt when it was last known to be current, by the local clock
+     * @param syncedAt when it was last known to be current, by the local clock; null until an optional mirror has loaded
      * @param reason a human-readable reason why it is not current, or an empty string if it is
      */
     record Status(boolean isCurrent, boolean hasEnded, Instant syncedAt, String reason) {}

@@ -43,6 +43,15 @@ public final class WatchOptions {
         return new WatchOptions(options.timeout(timeout));
     }
 
+    /**
+     * Lets an application start while the cluster is down. If an outage outlasts the timeout, {@code mirror} returns an
+     * empty mirror that is not current. That fills when the cluster is back, and calls its listeners. A refusal, such as
+     * that of a wrong token, still throws.
+     */
+    public WatchOptions optional() {
+        return new WatchOptions(options.optional(true));
+    }
+
     io.kvorum.client.WatchOptions forWatch() {
         return options;
     }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -18,6 +19,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Against a socket that takes requests and never answers. */
 @Timeout(120)
@@ -49,6 +51,24 @@ class FailuresIT {
                 .isInstanceOf(UnavailableException.class)
                 .hasStackTraceContaining(FailuresIT.class.getName());
         assertThatThrownBy(kv::health).isInstanceOf(UnavailableException.class);
+    }
+
+    @Test
+    void an_optional_mirror_starts_empty_and_fills_when_a_node_appears(@TempDir Path directory) throws Exception {
+        Mirror flags = kv.mirror(
+                WatchOptions.prefix("flags/").timeout(Duration.ofMillis(1)).optional());
+        CompletableFuture<String> changed = new CompletableFuture<>();
+        flags.onChange((key, entry) -> changed.complete(key));
+        assertThat(flags.asMap()).isEmpty();
+        assertThat(flags.isCurrent()).isFalse();
+
+        silent.close();
+        try (TestNode node = new TestNode(directory, "http.port=" + silent.getLocalPort());
+                Kvorum writer = node.client().build()) {
+            writer.put("flags/gifts", true);
+            assertThat(TestNode.result(changed)).isEqualTo("flags/gifts");
+            await().atMost(TestNode.PATIENCE).until(flags::isCurrent);
+        }
     }
 
     @Test

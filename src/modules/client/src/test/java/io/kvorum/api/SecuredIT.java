@@ -65,6 +65,15 @@ class SecuredIT {
     }
 
     @Test
+    void an_account_with_one_prefix_can_run_once_there_and_gets_no_optional_mirror_elsewhere() throws Exception {
+        try (Kvorum kv = node.client().sslContext(context(till, authority)).build()) {
+            assertThat(kv.once("shop/once", String.class, () -> "paid")).isEqualTo("paid");
+            assertThatThrownBy(() -> kv.mirror(WatchOptions.prefix("other/").optional()))
+                    .isInstanceOf(RejectedException.class);
+        }
+    }
+
+    @Test
     void an_ssl_context_proves_an_account() throws Exception {
         try (Kvorum kv = node.client().sslContext(context(till, authority)).build()) {
             assertThat(kv.put("shop/context", "x").etag()).isNotNull();
@@ -118,7 +127,7 @@ class SecuredIT {
         return """
                 {"accounts": [
                   {"name": "shop", "sha256": "%s", "rights": ["read:shop/"]},
-                  {"name": "till", "commonName": "till", "rights": ["write:shop/"]}
+                  {"name": "till", "commonName": "till", "rights": ["read:shop/", "write:shop/"]}
                 ]}""".formatted(HexFormat.of().formatHex(hash));
     }
 
