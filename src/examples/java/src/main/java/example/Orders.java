@@ -18,9 +18,9 @@ final class Orders {
         this.kv = kv;
     }
 
-    /** False when a request with this idempotency key came before. */
-    boolean place(String idempotencyKey, Order order) {
-        return kv.putIfAbsent("order:" + idempotencyKey, order, Duration.ofDays(1));
+    /** False when an order with this id exists. */
+    boolean place(String id, Order order) {
+        return kv.putIfAbsent("order:" + id, order, Duration.ofDays(1));
     }
 
     Order addOne(String id) {

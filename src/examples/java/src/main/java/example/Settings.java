@@ -2,6 +2,7 @@ package example;
 
 import io.kvorum.api.Kvorum;
 import io.kvorum.api.Mirror;
+import io.kvorum.api.WatchOptions;
 import java.util.function.Consumer;
 
 /** Configuration that every server reads from its own memory. */
@@ -9,11 +10,12 @@ final class Settings implements AutoCloseable {
     private final Mirror settings;
 
     Settings(Kvorum kv, Consumer<String> changed) {
-        settings = kv.mirror("settings/").onChange((key, entry) -> changed.accept(key));
+        WatchOptions evenIfDown = WatchOptions.prefix("settings/").optional();
+        settings = kv.mirror(evenIfDown).onChange((key, entry) -> changed.accept(key));
     }
 
     boolean isOn(String feature) {
-        return settings.get("settings/" + feature, Boolean.class).orElse(false);
+        return settings.get("settings/" + feature).map("true"::equals).orElse(false);
     }
 
     @Override

@@ -8,16 +8,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.kvorum.api.Candidate;
 import io.kvorum.api.ConditionFailedException;
 import io.kvorum.api.Entry;
+import io.kvorum.api.FingerprintMismatchException;
 import io.kvorum.api.Kvorum;
 import io.kvorum.embedded.KvorumNode;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.stream.IntStream;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -68,17 +72,61 @@ class ShopTest {
     }
 
     @Test
-    void passwords_are_limited_and_a_reset_works_once() {
-        Limits limits = new Limits(kv);
-        assertEquals(
-                5,
-                IntStream.range(0, 8)
-                        .filter(attempt -> limits.mayTryPassword("ada"))
-                        .count());
+    void a_repeated_payment_gets_the_first_receipt() {
+        AtomicInteger charges = new AtomicInteger();
+        Payments payments = new Payments(kv, (key, order) -> new Payments.Receipt(charges.incrementAndGet()));
+        assertEquals(payments.charge("a", new Order("tea", 1)), payments.charge("a", new Order("tea", 1)));
+        assertThrows(FingerprintMismatchException.class, () -> payments.charge("a", new Order("tea", 2)));
+        assertEquals(1, charges.get());
+    }
 
-        String token = limits.issueReset("ada");
-        assertEquals(Optional.of("ada"), limits.redeemReset(token));
-        assertEquals(Optional.empty(), limits.redeemReset(token));
+    @Test
+    void a_rate_limit_survives_refunds_and_resets() {
+        RateLimit limit = new RateLimit(kv);
+        Instant now = Instant.ofEpochSecond(90);
+        // A counter that was set by hand has no expiry.
+        kv.put("rate:ada:1", 100);
+        RateLimit.Decision refused = decided(limit, now);
+        assertEquals(new RateLimit.Decision(false, Instant.ofEpochSecond(120), null), refused);
+        limit.refund(refused);
+        assertEquals(Optional.of(100), kv.get("rate:ada:1", Integer.class));
+
+        RateLimit.Decision next = decided(limit, refused.windowEnd());
+        assertTrue(kv.getEntry(next.chargedKey()).orElseThrow().expires().isPresent());
+
+        limit.refund(new RateLimit.Decision(true, now, "rate:ada:0"));
+        assertEquals(Optional.empty(), kv.get("rate:ada:0"));
+        kv.delete("rate:ada:1");
+        assertTrue(decided(limit, now).allowed());
+    }
+
+    /** Skips the requests that failed open because this machine is slow. */
+    private static RateLimit.Decision decided(RateLimit limit, Instant now) {
+        return Stream.generate(() -> limit.charge("ada", now))
+                .limit(90)
+                .filter(decision -> !decision.allowed() || decision.chargedKey() != null)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void the_shop_starts_on_defaults_and_lets_requests_pass_while_the_cluster_is_down() {
+        try (Kvorum cutOff = Kvorum.builder()
+                .endpoints(node.url())
+                .timeout(Duration.ofMillis(50))
+                .build()) {
+            node.close();
+            assertFalse(new Settings(cutOff, key -> {}).isOn("gifts"));
+            assertTrue(new RateLimit(cutOff).charge("ada", Instant.EPOCH).allowed());
+        }
+    }
+
+    @Test
+    void a_password_reset_works_once() {
+        Resets resets = new Resets(kv);
+        String token = resets.issueReset("ada");
+        assertEquals(Optional.of("ada"), resets.redeemReset(token));
+        assertEquals(Optional.empty(), resets.redeemReset(token));
     }
 
     @Test

@@ -18,7 +18,7 @@ class ManualTest {
     @Test
     void all_code_of_the_pages_is_in_an_example() throws IOException {
         StringBuilder pages = new StringBuilder();
-        for (String page : List.of("java.md", "counters.md", "locks.md")) {
+        for (String page : List.of("java.md", "counters.md", "locks.md", "idempotency.md")) {
             pages.append(Files.readString(ROOT.resolve("src/docs/develop").resolve(page)));
         }
 

@@ -1,27 +1,16 @@
 package example;
 
-import io.kvorum.api.AddOptions;
-import io.kvorum.api.ConditionFailedException;
 import io.kvorum.api.Kvorum;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 
-/** A rate limit, and tokens that work once. */
-final class Limits {
+/** Password reset tokens that work once. */
+final class Resets {
     private final Kvorum kv;
 
-    Limits(Kvorum kv) {
+    Resets(Kvorum kv) {
         this.kv = kv;
-    }
-
-    boolean mayTryPassword(String user) {
-        try {
-            kv.add("tries:" + user, 1, AddOptions.DEFAULT.max(5).ttl(Duration.ofMinutes(15)));
-            return true;
-        } catch (ConditionFailedException tooMany) {
-            return false;
-        }
     }
 
     String issueReset(String user) {
