@@ -16,8 +16,11 @@ final class MemoryLimit {
     /** The heap is checked whenever the records have grown or shrunk by this much. */
     private static final long STEP_BYTES = 16 << 10;
 
-    /** Records always get this fraction of their limit, about 1% of the heap. Refusing them would save no application. */
-    private static final int GUARANTEED_PART = 64;
+    /**
+     * Records always get this fraction of their limit, about 4% of the heap, because a cache of soft references makes a healthy heap
+     * look full. A larger part could exhaust a heap that is really full.
+     */
+    private static final int GUARANTEED_PART = 16;
 
     private final long configured;
     private final RecordMemory records;

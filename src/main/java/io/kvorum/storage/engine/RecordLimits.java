@@ -180,7 +180,8 @@ final class RecordLimits {
         long limit = memoryLimit.isLowered() ? memoryLimit.bytes() : store.memoryLimit();
         String cause = "";
         if (memoryLimit.isLowered()) {
-            cause = ", because the heap that it shares with the application is nearly full";
+            cause = ", because the heap that it shares with the application is nearly full"
+                    + " (storage.memoryBytes sets a fixed limit instead)";
         } else if (settings.memory().recordBytes() < settings.memory().heapShareBytes()) {
             cause = ", which storage.memoryBytes sets";
         }

@@ -19,8 +19,14 @@ class SharedMemoryTest {
 
     private final FaultyDisk disk = new FaultyDisk();
     private Heap.Pressure pressure = Heap.Pressure.LOW;
-    private StorageRig rig = StorageRig.start(disk, StorageRig.with(MEMORY.sharing(grown -> pressure)), new Journal())
+    private int heapChecks;
+    private StorageRig rig = StorageRig.start(disk, StorageRig.with(MEMORY.sharing(this::checkHeap)), new Journal())
             .assertOpened();
+
+    private Heap.Pressure checkHeap(long grownBytes) {
+        heapChecks++;
+        return pressure;
+    }
 
     /** Returns how many keys fitted in, up to 300. */
     private int fill(String prefix) {
@@ -41,7 +47,8 @@ class SharedMemoryTest {
     void growth_is_refused_only_while_the_heap_is_full() {
         fillHeap();
 
-        assertThat(assertFailed(rig.put("new", VALUE))).hasMessageContaining("heap that it shares");
+        assertThat(assertFailed(rig.put("new", VALUE)))
+                .hasMessageContainingAll("heap that it shares", "storage.memoryBytes");
         assertThat(rig.engine.capacity().writeProgress().memoryFull()).isTrue();
         assertThat(rig.engine.capacity().freeRecordMemory()).isNotPositive();
 
@@ -68,7 +75,8 @@ class SharedMemoryTest {
     @Test
     void neither_a_small_store_nor_a_suspicion_refuses_anything() {
         pressure = Heap.Pressure.HIGH;
-        IntStream.range(0, 20).forEach(i -> assertSucceeded(rig.put("k" + i, VALUE)));
+        IntStream.range(0, 90).forEach(i -> assertSucceeded(rig.put("k" + i, VALUE)));
+        assertThat(heapChecks).as("checks, which may force a collection").isZero();
 
         pressure = Heap.Pressure.SUSPECTED;
         assertThat(fill("new")).isEqualTo(300);
