@@ -15,9 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks that the application has the libraries that Kvorum needs, in versions that fit. Frameworks pin older ones, and builds exclude
@@ -44,7 +46,10 @@ public final class Libraries {
 
     private static final Library JWT = new Library("vertx-auth-jwt", "io.vertx.ext.auth.jwt.JWTAuth");
 
-    /** The artifacts that have passed, because an application may create a client for each request. */
+    /** Set by the first client, because an application may create one for each request. */
+    private static final AtomicBoolean IS_CLIENT_CHECKED = new AtomicBoolean();
+
+    /** The artifacts that have passed, which are not checked again. */
     private static final Set<String> FIT = ConcurrentHashMap.newKeySet();
 
     /** @param className a class that every usable version has. A class literal would pull the library into the client's minimized jar */
@@ -59,30 +64,39 @@ public final class Libraries {
 
     private Libraries() {}
 
-    /** Throws an {@code IllegalStateException} when a library of the client is missing or unfit. */
+    /**
+     * Throws an {@code IllegalStateException} when Vert.x, Netty or Jackson is too old. Any other problem is only logged, once,
+     * because a client uses so little of its libraries that it often works anyway.
+     */
     public static void requireForClient() {
         requireNewEnough("create the client", "kvorum-client");
-        require("create the client", OF_CLIENT);
+        if (IS_CLIENT_CHECKED.compareAndSet(false, true)) {
+            try {
+                require("Calls of the client may fail", OF_CLIENT);
+            } catch (IllegalStateException unfit) {
+                LoggerFactory.getLogger(Libraries.class).warn(unfit.getMessage());
+            }
+        }
     }
 
     /** Throws an {@code IllegalStateException} when a library of a node is missing or unfit. */
     public static void requireForNode() {
         requireNewEnough("start the node", "kvorum-embedded");
-        require("start the node", OF_CLIENT);
-        require("start the node", OF_NODE);
+        require("Cannot start the node", OF_CLIENT);
+        require("Cannot start the node", OF_NODE);
     }
 
     /** Throws an {@code IllegalStateException} when the library that verifies JWTs is missing or unfit. */
     public static void requireForJwts() {
-        require("verify JWTs", List.of(JWT));
+        require("Cannot verify JWTs", List.of(JWT));
     }
 
-    private static void require(String action, List<Library> libraries) {
+    private static void require(String consequence, List<Library> libraries) {
         for (Library library : libraries) {
             if (FIT.contains(library.artifact())) {
                 continue;
             }
-            String refusal = "Cannot " + action + ": io.kvorum:kvorum requires " + library.artifact();
+            String refusal = consequence + ": io.kvorum:kvorum requires " + library.artifact();
             if (library.artifact().startsWith("vertx-")) {
                 requireFitForCore(library.artifact(), refusal);
             }

@@ -1,7 +1,9 @@
 package io.kvorum.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.testing.LoggedLines;
 import io.vertx.core.json.JsonObject;
 import java.io.File;
 import java.net.URL;
@@ -31,12 +33,26 @@ class LibrariesTest {
             ConfigLoader.fromJson("{}");
         }
 
+        /** Returns what two clients have logged. */
+        public static List<String> clients() {
+            try (LoggedLines logged = LoggedLines.of(Libraries.class.getName())) {
+                Libraries.requireForClient();
+                Libraries.requireForClient();
+                return logged.all();
+            }
+        }
+
+        public static void clientThenNode() {
+            Libraries.requireForClient();
+            code();
+        }
+
         public static void jwts() {
             Libraries.requireForJwts();
         }
     }
 
-    private void run(String step, String excluded) throws Exception {
+    private Object run(String step, String excluded) throws Exception {
         List<URL> urls = new ArrayList<>(List.of(firstOnClassPath.toUri().toURL()));
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
             if (!new File(entry).getName().matches(excluded + "-[0-9].*")) {
@@ -44,7 +60,7 @@ class LibrariesTest {
             }
         }
         try (var loader = new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
-            loader.loadClass(Steps.class.getName()).getMethod(step).invoke(null);
+            return loader.loadClass(Steps.class.getName()).getMethod(step).invoke(null);
         }
     }
 
@@ -80,6 +96,20 @@ class LibrariesTest {
         assertThatThrownBy(() -> run("code", "nothing"))
                 .cause()
                 .hasMessageContainingAll(message, "vertx-stack-depchain");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5.0.7, nothing, vertx-stack-depchain", "5.99.0, hash4j, requires hash4j"})
+    void a_client_warns_once_of_what_a_node_refuses(String core, String excluded, String message) throws Exception {
+        pin("vertx-core", core);
+
+        assertThat((List<?>) run("clients", excluded))
+                .singleElement()
+                .asString()
+                .contains("WARN", message);
+        assertThatThrownBy(() -> run("clientThenNode", excluded))
+                .cause()
+                .hasMessageContainingAll("Cannot start the node", message);
     }
 
     @Test
