@@ -1,11 +1,13 @@
 package io.kvorum.bus;
 
+import io.kvorum.request.RequestFields;
 import io.vertx.core.json.JsonObject;
+import java.nio.charset.StandardCharsets;
 import java.util.function.Function;
 
 /**
- * A client's message whose value was JSON text to begin with. Interceptors see the usual members, but the node stores the text. In any
- * other message the value is an object of the application, which its mapper encodes.
+ * A client's message whose value was JSON text to begin with. Interceptors see the usual members, and the node stores the text unless
+ * they have changed the value. Any other value is an object of the application, which its mapper encodes.
  */
 public final class DocumentMessage extends JsonObject {
     /** Transient for serializers that use reflection. */
@@ -17,6 +19,18 @@ public final class DocumentMessage extends JsonObject {
 
     byte[] document() {
         return document;
+    }
+
+    /** Returns an object whose only member is the document, as the value of a request. */
+    public static JsonObject parse(byte[] document) {
+        String member = "{\"value\":" + new String(document, StandardCharsets.UTF_8) + "}";
+        return JsonObjects.readWithScale("The document", member.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Whether the value still equals the text. An interceptor may have replaced it, or edited any part of it. */
+    boolean isUnchanged() {
+        String name = RequestFields.VALUE.name();
+        return parse(document).equals(JsonObject.of(name, getValue(name)));
     }
 
     public boolean isOneLine() {

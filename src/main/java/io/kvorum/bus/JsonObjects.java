@@ -140,7 +140,9 @@ public final class JsonObjects {
             others.put(RequestFields.VALUE_BASE64.name(), Base64.getEncoder().encodeToString(bytes));
             return shape.read(others);
         }
-        byte[] text = object instanceof DocumentMessage message ? message.document() : json(shape, value);
+        byte[] text = object instanceof DocumentMessage message && message.isUnchanged()
+                ? message.document()
+                : json(shape, value);
         JsonFields document = JsonShape.readAny(shape.what(), RequestFields.VALUE.name(), text);
         shape.requireKnown(document);
         return shape.read(others).and(document);

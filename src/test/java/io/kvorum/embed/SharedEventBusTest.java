@@ -8,6 +8,8 @@ import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.KvMirror;
 import io.kvorum.client.ListOptions;
+import io.kvorum.client.PutOptions;
+import io.kvorum.version.Value;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -91,6 +93,34 @@ class SharedEventBusTest {
         assertThat(await(again.client().get("k")).text()).isEqualTo("v");
         await(vertx.close());
         assertThat(again.ready().cause()).hasMessage("The node has stopped");
+    }
+
+    @Test
+    void a_document_is_stored_as_an_interceptor_has_left_it() {
+        vertx = Vertx.vertx();
+        vertx.eventBus().<JsonObject>addInboundInterceptor(delivery -> {
+            JsonObject body = delivery.message().body();
+            if (delivery.message().address().endsWith(".put")) {
+                body.getJsonObject("value").getJsonObject("user").remove("password");
+                if (body.getString("key").equals("replaced")) {
+                    body.put("value", JsonObject.of("sealed", true));
+                }
+            }
+            delivery.next();
+        });
+        EmbeddedKvorum node = start();
+        KvClient client = node.client();
+        String spaced = "{\"user\": {\"owes\": [19.90, 1e2, 1e99999999999, null, {}]}}";
+
+        await(client.put("edited", JsonObject.of("user", JsonObject.of("password", "secret"))));
+        await(client.put("replaced", JsonObject.of("user", JsonObject.of())));
+        await(client.put("untouched", Value.json(spaced), PutOptions.DEFAULT));
+
+        assertThat(await(client.get("edited")).text()).isEqualTo("{\"user\":{}}");
+        assertThat(await(client.get("replaced")).text()).isEqualTo("{\"sealed\":true}");
+        // A reply on the event bus is parsed, so only HTTP shows the stored spelling.
+        KvClient http = KvClient.http(vertx, KvClientOptions.of("localhost:" + node.port()));
+        assertThat(await(http.get("untouched")).text()).isEqualTo(spaced);
     }
 
     @Test
