@@ -20,8 +20,6 @@ import io.kvorum.recipe.KvSharedData;
 import io.kvorum.recipe.LockHeldException;
 import io.kvorum.recipe.LockOptions;
 import io.kvorum.runtime.SystemClock;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -195,12 +193,9 @@ public final class LockCommand extends ClientCommand {
     }
 
     private static String holder() {
-        try {
-            return "process " + ProcessHandle.current().pid() + " on "
-                    + InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException e) {
-            return LockOptions.DEFAULT.holder();
-        }
+        return HostName.find()
+                .map(host -> "process " + ProcessHandle.current().pid() + " on " + host)
+                .orElse(LockOptions.DEFAULT.holder());
     }
 
     /** Empty when a signal has ended the wait, or the command is skipped. */

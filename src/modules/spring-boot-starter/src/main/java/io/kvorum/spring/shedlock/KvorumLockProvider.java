@@ -4,6 +4,9 @@ import io.kvorum.api.FencedLock;
 import io.kvorum.api.Kvorum;
 import io.kvorum.api.KvorumException;
 import io.kvorum.api.LockOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -42,7 +45,16 @@ public final class KvorumLockProvider implements ExtensibleLockProvider, Disposa
         this.options = LockOptions.DEFAULT
                 .renew(false)
                 .margin(Duration.ZERO)
-                .holder("process " + ProcessHandle.current().pid() + " on " + Utils.getHostname());
+                .holder("process " + ProcessHandle.current().pid() + " on " + hostName());
+    }
+
+    /** ShedLock resolves the name, so a silent name server would delay the application's start. */
+    private static String hostName() {
+        try {
+            return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+        } catch (IOException notLinux) {
+            return Utils.getHostname();
+        }
     }
 
     /**
