@@ -96,13 +96,14 @@ class ClassArchiveIT {
                 "@deploy/jvm.options",
                 "-Xmx256m",
                 "-XX:TieredStopAtLevel=1",
-                "-Xlog:class+load",
+                version(home) >= 25 ? "-Xlog:class+load,aot+codecache+init" : "-Xlog:class+load",
                 version(home) >= 25
                         ? "-XX:AOTCache=" + directory.resolve("kvorum.aot")
                         : "-XX:SharedArchiveFile=" + archive,
                 "-jar",
                 jar.toString());
-        assertThat(run(java, server())).contains(ARCHIVED);
+        // Cached machine code would crash the JVM on an older processor.
+        assertThat(run(java, server())).contains(ARCHIVED).doesNotContain("AOT code entries");
 
         byte[] whole = Files.readAllBytes(archive);
         byte[] damaged = whole.clone();

@@ -30,6 +30,13 @@ public final class ClassArchiver {
     private static final List<String> INHERITED_FLAGS = List.of(
             "UseCompressedOops", "UseCompactObjectHeaders", "FreqInlineSize", "InlineSmallCode", "MaxInlineLevel");
 
+    /** JDK 25.0.3 runs cached machine code even on a processor that lacks its instructions, and dies of SIGILL. */
+    private static final List<String> WITHOUT_MACHINE_CODE = List.of(
+            "-XX:+IgnoreUnrecognizedVMOptions",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-AOTAdapterCaching",
+            "-XX:-AOTStubCaching");
+
     private static final String JAR = System.getProperty("java.class.path");
     private static final String TRAINING = "io.kvorum.cli.NodeTraining";
     private static final long LIMIT_MINUTES = 10;
@@ -57,7 +64,9 @@ public final class ClassArchiver {
                             default -> "-XX:" + name + "=" + flag.getValue();
                         })));
 
-        if (!hasAotCache()) {
+        if (hasAotCache()) {
+            java.addAll(WITHOUT_MACHINE_CODE);
+        } else {
             java.add("-XX:TieredStopAtLevel=1");
         }
         java.addAll(List.of("-XX:+UseG1GC", "-Xmx512m", "-XX:-UsePerfData", "-cp", JAR));
