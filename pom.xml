@@ -35,6 +35,9 @@
     <!-- Most tests end before it pays to compile their code well, and none waits for a collection: a third less processor time.
          Planted bugs load the program a hundred times, and such a JVM has only 48 MB for compiled code unless told otherwise. -->
     <test.jvm>-Xms1g -Xmx1g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m --enable-native-access=ALL-UNNAMED</test.jvm>
+    <!-- The tests choose the collectors of their JVMs, and a JVM does not start if one of these variables names another. -->
+    <surefire.excludedEnvironmentVariables>JAVA_TOOL_OPTIONS,JDK_JAVA_OPTIONS,_JAVA_OPTIONS</surefire.excludedEnvironmentVariables>
+    <failsafe.excludedEnvironmentVariables>${surefire.excludedEnvironmentVariables}</failsafe.excludedEnvironmentVariables>
     <!-- Tests with these tags run in CI and in the profile `proof`. src/test/README.md explains them. -->
     <excludedGroups>medium,seeds,deploy,long,released</excludedGroups>
     <!-- Classes side by side, in processes that share nothing. Tests of nodes wait much, so three keep two cores busy. -->
@@ -122,7 +125,7 @@
           <configuration>
             <argLine>${test.jvm}</argLine>
             <forkCount>${it.forks}</forkCount>
-            <!-- The same on every file system. The slow build of the image then begins early, beside other tests. -->
+            <!-- The same on every file system. -->
             <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
@@ -505,6 +508,14 @@
       <id>release</id>
       <properties>
         <maven.javadoc.skip>false</maven.javadoc.skip>
+      </properties>
+    </profile>
+    <!-- Maven Central limits the size of uploads, so it gets neither the tarball nor the fat jar. -->
+    <profile>
+      <id>central</id>
+      <properties>
+        <assembly.attach>false</assembly.attach>
+        <buildhelper.skipAttach>true</buildhelper.skipAttach>
       </properties>
     </profile>
     <!-- Whoever installs without the tests wants the libraries, with their Javadoc. -->
