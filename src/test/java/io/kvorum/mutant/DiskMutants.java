@@ -104,7 +104,7 @@ final class DiskMutants {
                             "return call.call();",
                             "try { return call.call(); } catch (DamagedTableException e) { return null; }")
                     .caughtByTest(
-                            TEST + "a_damaged_row_stops_the_node_when_it_is_read",
+                            TEST + "a_damaged_row_fails_only_the_calls_that_need_it",
                             "few simulated clusters meet a failed read"),
             Mutant.of("table-older-than-its-checkpoint-opens", "A table opens that lacks what deleted segments held.")
                     .in(STORE, "summary.checkpoint() < firstSegment", "false")

@@ -45,11 +45,14 @@ final class MistakeMutants {
                             "true")
                     .caughtByTest("sim.mistakes.UndoSchedulesTest", CAREFUL),
             Mutant.of("short-log-passes-as-torn", "A node whose log has lost synced commits serves and votes.")
-                    .in("storage/recovery/Recovery.java", "synced.commit() <= lastCommit", "true")
+                    .in("storage/recovery/LogReplay.java", "synced.commit() <= lastCommit", "true")
                     .caughtByTest("sim.mistakes.DamagedFileSchedulesTest", INTACT),
             Mutant.of("short-log-skips-the-check", "A node whose log has lost purged tombstones spreads their values.")
                     .in("node/state/StartingFiles.java", "withQuarantine(true)", "withQuarantine(false)")
                     .caughtByTest("sim.mistakes.DamagedFileSchedulesTest", INTACT),
+            Mutant.of("loss-drops-the-voter-lists", "Nodes that have all lost records vote again unconfirmed.")
+                    .in("node/state/StoredState.java", "lostRecords && hasOtherVoters(stored)", "false")
+                    .caughtByTest("sim.mistakes.DamagedMajoritySchedulesTest", INTACT),
             Mutant.of("unsynced-commit-is-marked", "With a relaxed fsync, a power failure counts as a damaged log.")
                     .in("storage/engine/Metadata.java", "writer.syncedCommit()", "writer.lastCommit()")
                     .caughtByTest("sim.mistakes.DamagedFileSchedulesTest", "the main simulation syncs every write"),

@@ -186,7 +186,10 @@ final class StorageMutants {
                     .caughtByTest("storage.table.StoreMemoryTest", "a simulated record is never that large"),
             Mutant.of("actor-kept-after-a-crash", "After a crash a node goes on counting as the same actor.")
                     .in(RECOVERY, "now = clean ? identity", "now = identity != null ? identity")
-                    .in(RECOVERY, "clean ? marker.counter() : 0,", "clean ? marker.counter() : maxOwnCounter,")
+                    .in(
+                            RECOVERY,
+                            "clean ? marker.counter() : 0,",
+                            "clean ? marker.counter() : records.maxOwnCounter(),")
                     .caughtBySeed(146, Promise.ONE_DOT_ONE_VALUE),
             Mutant.of("full-disk-not-sampled-again", "A full disk counts as full until the next write is refused.")
                     .in("storage/space/SpaceGuard.java", "if (isFull) {", "if (false) {")
@@ -209,10 +212,7 @@ final class StorageMutants {
                     .caughtByTest(
                             "sim.mistakes.MovedDirectorySchedulesTest", "other replicas hide the loss of one log"),
             Mutant.of("actor-kept-after-a-full-disk", "After a batch was dropped its dots are counted on from.")
-                    .in(
-                            ENGINE,
-                            "            minter.renewActor();\n            if (cause",
-                            "            if (cause")
+                    .in(ENGINE, "            minter.renewActor();\n            if (cause", "            if (cause")
                     .caughtByTest(
                             "storage.engine.DiskTroubleTest",
                             "a later write through the same node hides what it drops"));

@@ -24,31 +24,23 @@ import io.kvorum.storage.snapshot.ObsoleteFiles;
 import io.kvorum.storage.snapshot.SnapshotContent;
 import io.kvorum.storage.snapshot.SnapshotReader;
 import io.kvorum.storage.snapshot.SnapshotWriter;
-import io.kvorum.storage.table.MemoryStore;
 import io.kvorum.storage.table.Store;
-import io.kvorum.storage.wal.RecordLine;
-import io.kvorum.storage.wal.SegmentScanner;
 import io.kvorum.storage.wal.SegmentWriter;
 import io.kvorum.storage.wal.SkipLog;
-import io.kvorum.storage.wal.TailRepair;
-import io.kvorum.storage.wal.WalFormat;
-import io.kvorum.version.FastLine;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Level;
 import io.kvorum.version.MalformedRecordException;
-import io.kvorum.version.Record;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
 /**
- * The recovery of a data directory at startup. It reads the snapshot and the segments after it, then decides whether
- * damage at the end is a torn write and whether the node keeps its actor. It runs only in the background, one
- * {@link #step} at a time, and its working memory does not depend on the length of the files.
+ * The recovery of a data directory at startup. It reads the snapshot and the segments after it ({@link LogReplay}),
+ * then decides whether damage at the end is a torn write and whether the node keeps its actor. It runs only in
+ * the background, one {@link #step} at a time, and its working memory does not depend on the length of the files.
  *
  * <p>Recovery can crash at any step and be repeated. Until it has a {@link #result}, it only deletes obsolete files,
  * repairs the log's tail with the bytes that are already there, and replaces small files atomically.
@@ -65,38 +57,24 @@ public final class Recovery {
     private final long freshSeed;
     private final List<String> notices = new ArrayList<>();
     private final Set<String> damagedFiles = new LinkedHashSet<>();
-    /**
-     * The records that the current step has read from the log, which the disk engine merges together at the end of the
-     * step.
-     */
-    private final List<Record> unmerged = new ArrayList<>();
+    private final LogReplay log;
 
     private boolean prepared;
+    private RecordReplay records;
     private StartingStore starting;
 
     private Identity identity;
-    /** The identity's actor as encoded in record lines. Empty without an identity, which matches no line. */
-    private byte[] ownActor = {};
-
-    /** The highest level stated by any file read so far. */
-    private int highestSeen = 1;
+    /** The level that the snapshot states. */
+    private int snapshotLevel = 1;
 
     private CleanMarker marker;
     private SyncMark synced;
-    private List<Long> segments = List.of();
-    private long bytesTotal;
-    private long bytesDone;
-    private long logBytes;
+    /** Null unless the snapshot is being read. */
     private SnapshotReader snapshot;
-    private SegmentScanner scanner;
-    private SegmentScanner lastScanned;
-    private int nextSegment;
-    private long firstSegment;
+
+    private long snapshotBytes;
+    private long snapshotBytesRead;
     private long snapshotCommit;
-    private long lastCommit;
-    private boolean commitKnown = true;
-    private long maxOwnCounter;
-    private HybridTimestamp maxTimestamp = HybridTimestamp.ZERO;
     private Recovered result;
 
     /**
@@ -137,6 +115,7 @@ public final class Recovery {
         this.settings = settings;
         this.freshSeed = entropy.nextLong() >>> 1;
         this.skips = new SkipLog(settings.salvage());
+        this.log = new LogReplay(ports, settings, skips, line -> records.logLine(line), notices, damagedFiles);
     }
 
     /**
@@ -168,19 +147,10 @@ public final class Recovery {
             }
         } else if (starting.isReading()) {
             file = starting.step();
-        } else if (scanner != null) {
-            file = scanner.name();
-            boolean ended = Reading.on(file, scanner::step, STEP_BYTES);
-            if (starting.store() instanceof DiskStore onDisk) {
-                onDisk.mergeAll(unmerged, settings.policy());
-                unmerged.clear();
-            }
-            if (ended) {
-                endSegment();
-            }
-        } else if (nextSegment < segments.size()) {
-            openSegment();
-            file = scanner.name();
+            records.endStep();
+        } else if (log.isReading()) {
+            file = log.step(STEP_BYTES);
+            records.endStep();
         } else {
             finish();
         }
@@ -192,14 +162,14 @@ public final class Recovery {
 
     private Progress progress(String file) {
         Store store = starting.store();
-        long open = snapshot != null ? snapshot.position() : scanner != null ? scanner.position() : 0;
+        long ofSnapshot = snapshot != null ? snapshot.position() : snapshotBytesRead;
         boolean exceedsMemory = store != null
                 && store.recordMemory().claimedMemory() > settings.memory().recordBytes();
         return new Progress(
                 result != null,
                 file + starting.purpose(),
-                bytesDone + open + starting.copiedBytes(),
-                bytesTotal + starting.bytesToCopy(),
+                ofSnapshot + log.bytesRead() + starting.copiedBytes(),
+                snapshotBytes + log.bytesTotal() + starting.bytesToCopy(),
                 store == null ? 0 : store.size(),
                 exceedsMemory);
     }
@@ -216,9 +186,7 @@ public final class Recovery {
         if (snapshot != null) {
             snapshot.close();
         }
-        if (scanner != null) {
-            scanner.close();
-        }
+        log.close();
         if (withTable != null) {
             withTable.abandon();
         }
@@ -228,30 +196,28 @@ public final class Recovery {
         // The previous process's renames and new files may still be only in the page cache. Sync them before deleting
         // anything.
         Durable.syncDirectory(disk);
-        List<Long> found = new ArrayList<>();
-        for (String name : disk.list()) {
+        List<String> names = disk.list();
+        for (String name : names) {
             if (name.endsWith(Durable.TEMPORARY)) {
                 disk.delete(name);
-            } else if (WalFormat.segmentNumber(name) > 0) {
-                found.add(WalFormat.segmentNumber(name));
-                bytesTotal += disk.size(name);
             }
         }
-        found.sort(null);
-        segments = found;
+        boolean hasLog = log.find(names);
         boolean hasSnapshot = disk.exists(SnapshotWriter.FILE);
-        readIdentity(hasSnapshot || !found.isEmpty());
+        readIdentity(hasSnapshot || hasLog);
         readMarker();
         synced = SyncMark.read(disk, notices::add);
-        starting = new StartingStore(ports, settings, skips, identity == null ? "" : identity.actor(), this::replay);
+        records = new RecordReplay(this::store, settings, identity);
+        starting = new StartingStore(
+                ports, settings, skips, identity == null ? "" : identity.actor(), records::tableRecord);
         if (hasSnapshot) {
-            bytesTotal += disk.size(SnapshotWriter.FILE);
-            snapshot = new SnapshotReader(disk, SnapshotWriter.FILE, settings, this::replay, skips);
+            snapshotBytes = disk.size(SnapshotWriter.FILE);
+            snapshot = new SnapshotReader(disk, SnapshotWriter.FILE, settings, records::line, skips);
         } else {
-            beginSegments(1);
+            log.beginSegments(1);
             // A table is created only after the first segment, and that segment is deleted only after a snapshot.
-            if (starting.hasTables() && !segments.contains(1L)) {
-                missing(1, 1);
+            if (starting.hasTables() && !log.has(1L)) {
+                log.missing(1, 1);
                 starting.fromAllTables();
             }
         }
@@ -260,13 +226,10 @@ public final class Recovery {
     private void readIdentity(boolean hasData) throws IOException {
         try {
             identity = Identity.read(disk, settings);
-            if (identity != null) {
-                ownActor = identity.actor().getBytes(StandardCharsets.UTF_8);
-            }
             if (identity != null || !hasData) {
                 return;
             }
-            goPastMissing(Identity.FILE + " is missing from the data directory");
+            skips.goPastMissing(Identity.FILE + " is missing from the data directory");
         } catch (MalformedRecordException e) {
             Damage damage = new Damage(Identity.FILE, 0, e.getMessage(), "the file was written atomically");
             skips.goPast(damage);
@@ -297,7 +260,7 @@ public final class Recovery {
                 starting.create(
                         seed,
                         snapshot == null ? 0 : disk.size(SnapshotWriter.FILE),
-                        snapshot == null || segments.contains(snapshot.firstSegment()));
+                        snapshot == null || log.has(snapshot.firstSegment()));
                 if (identity != null && starting.store() instanceof DiskStore onDisk) {
                     onDisk.useLevel(identity.level());
                 }
@@ -308,208 +271,41 @@ public final class Recovery {
         return starting.store();
     }
 
-    private void replay(RecordLine line) {
-        FastLine plain = line.plainOrNull();
-        if (plain == null || !(store() instanceof MemoryStore memory && memory.putIfAbsent(plain))) {
-            replay(line.record());
-            return;
-        }
-        if (plain.timestamp() > maxTimestamp.packed()) {
-            maxTimestamp = new HybridTimestamp(plain.timestamp());
-        }
-        maxOwnCounter = Math.max(maxOwnCounter, plain.counterOf(ownActor));
-    }
-
-    private void replay(Record record) {
-        if (scanner != null && store() instanceof DiskStore) {
-            unmerged.add(record);
-        } else {
-            store().merge(record, settings.policy());
-        }
-        maxTimestamp = maxTimestamp.max(record.versioned().maxTimestamp());
-        if (identity != null) {
-            maxOwnCounter = Math.max(maxOwnCounter, record.versioned().context().get(identity.actor()));
-        }
-    }
-
     private void endSnapshot() throws IOException {
         SnapshotReader read = snapshot;
         read.close();
         snapshot = null;
-        bytesDone += read.position();
-        highestSeen = Math.max(highestSeen, read.level());
+        snapshotBytesRead = read.position();
+        snapshotLevel = read.level();
         if (read.damage() != null) {
             skips.goPast(read.damage());
             damagedFiles.add(SnapshotWriter.FILE);
         }
         snapshotCommit = read.commit();
-        lastCommit = snapshotCommit;
-        // If the snapshot's header is unreadable, the existing segments determine where the log continues.
-        commitKnown = read.firstSegment() != 0;
-        beginSegments(commitKnown ? read.firstSegment() : segments.isEmpty() ? 0 : segments.get(0));
-        if (segments.isEmpty()) {
-            missing(firstSegment, firstSegment);
-        }
+        log.beginAfter(read);
         if (read.table() != 0) {
             starting.fromCheckpoint(read.table(), read.firstSegment());
-        } else if (!segments.contains(read.firstSegment())) {
+        } else if (!log.has(read.firstSegment())) {
             starting.fromAllTables();
         }
     }
 
-    private void beginSegments(long first) throws IOException {
-        firstSegment = first;
-        for (long segment : segments) {
-            if (segment < first) {
-                // A crash after the snapshot left this segment behind. It is not read.
-                bytesTotal -= disk.size(WalFormat.segmentName(segment));
-            }
-        }
-        segments = segments.stream().filter(segment -> segment >= first).toList();
-        long expected = first;
-        for (long segment : segments) {
-            if (segment != expected) {
-                missing(expected, segment - 1);
-            }
-            expected = segment + 1;
-        }
-    }
-
-    private void missing(long from, long to) {
-        String rest = to > from ? " through " + WalFormat.segmentName(to) + " are missing" : " is missing";
-        goPastMissing(WalFormat.segmentName(from) + rest);
-        commitKnown = false;
-    }
-
-    /** Refuses to start because something is missing, unless this is a salvage. */
-    private void goPastMissing(String problem) {
-        if (!skips.isSalvaging()) {
-            throw new StorageException(Kind.CORRUPT, problem + ". " + Damage.WAYS_OUT);
-        }
-        skips.place(problem);
-    }
-
-    /** Describes the missing commits, from the one after {@code lastCommit} up to {@code last}. */
-    private String missingCommits(long last) {
-        return last == lastCommit + 1
-                ? "commit " + last + " is missing"
-                : "commits " + (lastCommit + 1) + " to " + last + " are missing";
-    }
-
-    private void openSegment() throws IOException {
-        long segment = segments.get(nextSegment++);
-        scanner = new SegmentScanner(disk, segment, commitKnown ? lastCommit + 1 : 0, settings, this::replay, skips);
-    }
-
-    private void endSegment() throws IOException {
-        SegmentScanner read = scanner;
-        read.close();
-        scanner = null;
-        bytesDone += read.position();
-        logBytes += read.position();
-        highestSeen = Math.max(highestSeen, read.level());
-        if (nextSegment < segments.size()) {
-            read.prove("the file was fully synced to disk");
-        } else if (read.segment() == firstSegment && firstSegment > 1 && !read.headerRead()) {
-            read.prove("the file's header was synced to disk");
-        }
-        checkFollows(read);
-        Damage damage = read.damage();
-        if (damage != null && skips.isSalvaging()) {
-            damagedFiles.add(read.name());
-            commitKnown = false;
-        } else if (damage != null && damage.isCorruption()) {
-            throw damage.refusal();
-        }
-        lastCommit = Math.max(lastCommit, read.lastCommit());
-        lastScanned = read;
-    }
-
-    /**
-     * Checks that a segment continues the log. Commit numbers have no gaps, so a gap means that the previous file lost
-     * its end.
-     */
-    private void checkFollows(SegmentScanner read) {
-        if (!commitKnown || !read.headerRead() || read.firstCommit() == lastCommit + 1) {
-            return;
-        }
-        String before = lastScanned != null ? lastScanned.name() : firstSegment > 1 ? SnapshotWriter.FILE : read.name();
-        Damage damage = new Damage(
-                before,
-                lastScanned != null ? lastScanned.position() : bytesDone - read.position(),
-                read.firstCommit() > lastCommit
-                        ? missingCommits(read.firstCommit() - 1)
-                                + (lastScanned != null ? " from the end of the file" : "")
-                        : "the file ends with commit " + lastCommit + ", but the log resumes at " + read.firstCommit(),
-                "the log continues in " + read.name() + " with commit " + read.firstCommit());
-        skips.goPast(damage);
-        skips.place(damage.toString());
-        damagedFiles.add(before);
-    }
-
-    /**
-     * Checks the end of the log against the clean shutdown marker. The marker is written once the whole log is durable,
-     * so it proves the last batch just as a later batch proves an earlier one.
-     */
-    private void checkAgainstMarker() {
-        if (marker == null || marker.lastCommit() <= lastCommit) {
-            return;
-        }
-        String proof = CleanMarker.FILE + " says that commit " + marker.lastCommit() + " was on disk at shutdown";
-        String lost = missingCommits(marker.lastCommit());
-        if (lastScanned == null) {
-            goPastMissing(WalFormat.segmentName(firstSegment) + " does not exist, so " + lost);
-        } else {
-            Damage found = lastScanned.damage();
-            Damage damage = found != null
-                    ? found.provenBy(proof)
-                    : new Damage(lastScanned.name(), lastScanned.position(), lost + " from the end of the file", proof);
-            skips.goPast(damage);
-            skips.place(found != null ? damage + ", so " + lost : damage.toString());
-            damagedFiles.add(lastScanned.name());
-        }
-        // Skip the lost commit numbers, so that recovery after another crash does not find fewer commits than the
-        // marker states.
-        lastCommit = marker.lastCommit();
-    }
-
-    /**
-     * Records a loss if the log ends before a commit that had been synced, which no power failure can cause. What is left
-     * is an earlier state of the node, so it can start as on old files.
-     *
-     * @return whether the log ends too early
-     */
-    private boolean recordLostEnd() throws IOException {
-        if (synced.commit() <= lastCommit) {
-            return false;
-        }
-        notices.add("The write-ahead log ends too early: " + missingCommits(synced.commit()) + " after "
-                + (lastScanned == null ? "its start" : "byte " + lastScanned.goodEnd() + " of " + lastScanned.name())
-                + ", so this node has lost acknowledged writes. Check its disk. The node will copy the writes from other"
-                + " replicas; if there are none, only a backup can restore them");
-        LossMark.write(disk, clock.wallMillis());
-        synced.withCommit(0).write(disk);
-        return true;
-    }
-
     private void finish() throws IOException {
-        checkAgainstMarker();
+        log.checkAgainstMarker(marker);
         starting.prepareCommit();
         if (starting.store() instanceof DiskStore onDisk) {
-            maxTimestamp = maxTimestamp.max(onDisk.maxTimestamp());
-            maxOwnCounter = Math.max(maxOwnCounter, onDisk.actorCounter());
+            records.noteTable(onDisk);
         }
         boolean salvaged = !skips.isEmpty() || !damagedFiles.isEmpty();
-        boolean torn = lastScanned != null && lastScanned.damage() != null;
-        boolean lostEnd = recordLostEnd();
-        boolean clean = !torn
+        boolean lostEnd = log.recordLostEnd(synced);
+        boolean clean = !log.isTorn()
                 && !lostEnd
                 && !skips.isSalvaging()
                 && marker != null
                 && identity != null
                 && marker.actor().equals(identity.actor())
-                && marker.lastCommit() == lastCommit
-                && marker.counter() >= maxOwnCounter;
+                && marker.lastCommit() == log.lastCommit()
+                && marker.counter() >= records.maxOwnCounter();
         Identity now = clean ? identity : renewed();
         Salvage salvage = salvaged ? new Salvage(disk, clock, settings, now.level(), damagedFiles) : null;
         if (salvaged) {
@@ -522,8 +318,8 @@ public final class Recovery {
             writeIdentity(now, salvaged);
         }
         SegmentWriter writer = salvaged
-                ? salvage.rewrite(store(), lastSegment(), lastCommit, notices::add)
-                : repairTail(now.level(), clean, lostEnd);
+                ? salvage.rewrite(store(), log.lastSegment(), log.lastCommit(), notices::add)
+                : log.repairTail(now.level(), clean, lostEnd);
         boolean rewritten = salvaged || commitEngine(writer);
         starting.dropOtherTables();
         starting.setAside().forEach(name -> notices.add("The corrupt RocksDB directory was renamed to " + name));
@@ -537,8 +333,8 @@ public final class Recovery {
                 now,
                 clean ? marker.counter() : 0,
                 rewritten ? writer.lastCommit() : snapshotCommit,
-                rewritten ? 0 : logBytes,
-                maxTimestamp,
+                rewritten ? 0 : log.bytesRead(),
+                records.maxTimestamp(),
                 PromiseFloor.recover(disk, clock, synced.floorMillis(), notices::add),
                 PurgeFiles.recover(disk, horizonWithoutFile(now.level()), notices::add),
                 SegmentWriter.usableBytes(disk),
@@ -557,7 +353,7 @@ public final class Recovery {
      * first write may be stamped by a clock that is behind.
      */
     private long newSinceMillis() {
-        return lastCommit == 0 ? Math.max(0, clock.wallMillis() - settings.maxSkewMillis()) : 0;
+        return log.lastCommit() == 0 ? Math.max(0, clock.wallMillis() - settings.maxSkewMillis()) : 0;
     }
 
     /** Writes the first snapshot of an engine that is new to the directory, and returns whether that was necessary. */
@@ -597,19 +393,8 @@ public final class Recovery {
 
     private Identity renewed() {
         String actor = Identity.freshActor(settings.nodeId(), entropy);
-        return identity != null ? identity.withActor(actor) : Identity.of(settings, actor, highestSeen);
-    }
-
-    private SegmentWriter repairTail(int level, boolean clean, boolean lostEnd) throws IOException {
-        TailRepair repair = new TailRepair(disk, clock, settings, level, lostEnd);
-        SegmentWriter writer =
-                lastScanned == null ? repair.create(1, lastCommit) : repair.repair(lastScanned, lastCommit, clean);
-        notices.addAll(repair.notices());
-        ObsoleteFiles.deleteSegmentsBefore(disk, firstSegment, notices::add);
-        return writer;
-    }
-
-    private long lastSegment() {
-        return segments.isEmpty() ? firstSegment : segments.get(segments.size() - 1);
+        return identity != null
+                ? identity.withActor(actor)
+                : Identity.of(settings, actor, Math.max(snapshotLevel, log.highestLevel()));
     }
 }

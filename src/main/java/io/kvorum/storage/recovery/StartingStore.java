@@ -211,12 +211,15 @@ final class StartingStore {
 
     private void verify() throws IOException {
         try {
-            verified = Scrub.verify(suspect.table(), verified);
-            copiedBytes = Math.min(sourceBytes, sourceBytes / Scrub.slices(suspect) * ++verifiedSlices);
-            if (verified == null) {
+            if (verifiedSlices == 0) {
+                // The files' checksums find most damage, at a fraction of the cost of decoding the rows.
                 for (String file : suspect.table().fileSizes().keySet()) {
                     suspect.table().verifyFile(file);
                 }
+            }
+            verified = Scrub.verify(suspect.table(), verified);
+            copiedBytes = Math.min(sourceBytes, sourceBytes / Scrub.slices(suspect) * ++verifiedSlices);
+            if (verified == null) {
                 copiedBytes = sourceBytes;
                 use(suspect);
                 DamageMark.remove(ports.disk(), named);

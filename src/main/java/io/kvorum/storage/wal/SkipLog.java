@@ -40,6 +40,14 @@ public final class SkipLog {
         }
     }
 
+    /** Refuses to start because something is missing, unless this is a salvage. */
+    public void goPastMissing(String problem) {
+        if (!salvaging) {
+            throw new StorageException(StorageException.Kind.CORRUPT, problem + ". " + Damage.WAYS_OUT);
+        }
+        place(problem);
+    }
+
     /** Salvages an unreadable line: passes on the intact records in it, and notes the regions between them. */
     public void line(String file, LineReader lines, Consumer<RecordLine> sink) {
         if (!salvaging) {
