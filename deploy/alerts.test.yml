@@ -195,6 +195,31 @@ tests:
               summary: "kv1 has not checked all its files for three days"
               runbook: src/docs/operate/runbook.md#a-file-is-corrupt
 
+  - name: a node that has healed itself within a day, and one that stays damaged
+    interval: 5m
+    input_series:
+      - {series: 'kvorum_storage_last_healed_timestamp_seconds{instance="kv1"}', values: 0 300x300}
+      - {series: 'kvorum_storage_last_healed_timestamp_seconds{instance="kv2"}', values: 0x300}
+      - {series: 'kvorum_storage_damaged{instance="kv1"}', values: 1 0x5}
+      - {series: 'kvorum_storage_damaged{instance="kv2"}', values: 1x5}
+    alert_rule_test:
+      - alertname: KvorumNodeHealed
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: kv1}
+            exp_annotations:
+              summary: "kv1 has healed itself from corrupt files: check its disk"
+              runbook: src/docs/operate/runbook.md#a-file-is-corrupt
+      - {alertname: KvorumNodeHealed, eval_time: 24h10m, exp_alerts: []}
+      - {alertname: KvorumNodeCannotHeal, eval_time: 4m, exp_alerts: []}
+      - alertname: KvorumNodeCannotHeal
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: kv2}
+            exp_annotations:
+              summary: "kv2 runs on corrupt files: the cluster's status says why it does not heal itself"
+              runbook: src/docs/operate/runbook.md#a-file-is-corrupt
+
   - name: a clock that differs for longer than it takes to set all of them
     interval: 30s
     input_series:

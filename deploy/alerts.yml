@@ -254,6 +254,21 @@ groups:
           summary: "{{ $labels.instance }} has found a corrupt file: its log says whether it needs a salvage"
           runbook: src/docs/operate/runbook.md#a-file-is-corrupt
 
+      - alert: KvorumNodeHealed
+        expr: time() - (kvorum_storage_last_healed_timestamp_seconds > 0) < 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has healed itself from corrupt files: check its disk"
+          runbook: src/docs/operate/runbook.md#a-file-is-corrupt
+
+      - alert: KvorumNodeCannotHeal
+        expr: kvorum_storage_damaged == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} runs on corrupt files: the cluster's status says why it does not heal itself"
+          runbook: src/docs/operate/runbook.md#a-file-is-corrupt
+
       # The timestamp is 0 until the first pass after a start has ended.
       - alert: KvorumScrubOverdue
         expr: time() - kvorum_scrub_last_completed_timestamp_seconds > 3 * 86400 and time() - process_start_time_seconds > 3 * 86400

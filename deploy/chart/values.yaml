@@ -25,10 +25,11 @@ clusterDomain: cluster.local
 port: 8080
 
 # Kvorum's settings, in the shape of its configuration file. A change restarts the pods, one after the other, except for storage.quotas
-# and tasks.maxBytesPerSecond. Those two apply once Kubernetes has updated the mounted file.
+# and tasks.maxBytesPerSecond. Those two apply once Kubernetes has updated the mounted file. storage.salvage restarts no pod either.
 config: {}
 #  quorum: {timeoutMs: 1000}
 #  log: {format: json, requests: errors}
+#  storage: {salvage: [kvorum-1]}   # for a damaged pod that cannot heal itself; see the runbook
 
 service:
   type: ClusterIP

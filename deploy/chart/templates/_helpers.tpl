@@ -99,10 +99,10 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- mergeOverwrite $config .Values.config | toPrettyJson -}}
 {{- end }}
 
-{{/* The configuration without the quotas and the rate limit of tasks, which running nodes reload. */}}
+{{/* The configuration without the quotas and the rate limit of tasks, which running nodes reload. A salvage must restart no other pod. */}}
 {{- define "kvorum.configNeedingRestart" -}}
 {{- $config := omit (include "kvorum.config" . | fromJson) "tasks" -}}
-{{- $storage := omit ($config.storage | default dict) "quotas" -}}
+{{- $storage := omit ($config.storage | default dict) "quotas" "salvage" -}}
 {{- ternary (omit $config "storage") (set $config "storage" $storage) (empty $storage) | toPrettyJson -}}
 {{- end }}
 

@@ -41,6 +41,8 @@ public final class ConfigFields {
             StorageConfig.CACHE,
             StorageConfig.QUOTAS,
             StorageConfig.MEMORY,
+            StorageConfig.HEAL,
+            StorageConfig.SALVAGE,
             WalConfig.FSYNC,
             WalConfig.FSYNC_INTERVAL,
             WalConfig.SEGMENT,

@@ -12,8 +12,12 @@ import java.util.Objects;
  * @param cacheBytes default none, 16777216..1099511627776; null when the node's memory decides
  * @param quotas default {}, at most 100 prefixes, each with a size or a percentage; as they were at startup
  * @param memoryBytes default none, 1048576..1099511627776; null when the heap decides
+ * @param heal default true, true or false; whether the node salvages damaged files by itself when that is safe
+ * @param salvage default [], up to 100 entries, each 1 to 64 letters, digits, dots, dashes or underscores, starting with a
+ *     letter or digit; these nodes salvage damaged files at startup, whether or not that is safe
  */
-public record StorageConfig(EngineType engine, Long cacheBytes, List<Quota> quotas, Long memoryBytes) {
+public record StorageConfig(
+        EngineType engine, Long cacheBytes, List<Quota> quotas, Long memoryBytes, boolean heal, List<String> salvage) {
 
     /** All records in memory. */
     public static final StorageConfig DEFAULT = new StorageConfig(EngineType.MEMORY, null);
@@ -46,9 +50,28 @@ public record StorageConfig(EngineType engine, Long cacheBytes, List<Quota> quot
             "Memory limit for the memory engine's records. It can only lower the default, which depends on the heap."
                     + " Without it, an embedded node also stops growing while the heap is nearly full.");
 
+    static final ConfigField<Boolean> HEAL = ConfigField.of(
+            "storage.heal",
+            new BooleanType(),
+            DEFAULT.heal(),
+            "Whether the node salvages damaged files by itself when the other replicas are intact.");
+
+    static final ConfigField<List<String>> SALVAGE = ConfigField.of(
+            "storage.salvage",
+            new TextsType(NodeConfig.NAME_TYPE),
+            DEFAULT.salvage(),
+            "Ids of nodes that salvage damaged files at startup, like --salvage, even if writes may be lost. Remove"
+                    + " it afterwards.");
+
     public StorageConfig {
         Objects.requireNonNull(engine, "engine");
         quotas = List.copyOf(quotas);
+        salvage = List.copyOf(salvage);
+    }
+
+    /** Creates a configuration in which the node heals itself. */
+    public StorageConfig(EngineType engine, Long cacheBytes, List<Quota> quotas, Long memoryBytes) {
+        this(engine, cacheBytes, quotas, memoryBytes, true, List.of());
     }
 
     /** Creates a configuration with the default memory limit. */
@@ -62,10 +85,17 @@ public record StorageConfig(EngineType engine, Long cacheBytes, List<Quota> quot
     }
 
     static StorageConfig from(Settings settings) {
-        return new StorageConfig(settings.get(ENGINE), settings.get(CACHE), settings.get(QUOTAS), settings.get(MEMORY));
+        return new StorageConfig(
+                settings.get(ENGINE),
+                settings.get(CACHE),
+                settings.get(QUOTAS),
+                settings.get(MEMORY),
+                settings.get(HEAL),
+                settings.get(SALVAGE));
     }
 
     void into(Settings settings) {
         settings.put(ENGINE, engine).put(CACHE, cacheBytes).put(QUOTAS, quotas).put(MEMORY, memoryBytes);
+        settings.put(HEAL, heal).put(SALVAGE, salvage);
     }
 }

@@ -24,18 +24,22 @@ final class BatchMessage implements BatchExecution.Transport {
         this.batch = gateway.batch(Sender.TRUSTED, operation -> RequestOptions.NONE, null, this);
     }
 
+    static Future<JsonObject> answer(JsonArray items, Gateway gateway) {
+        BatchMessage begun = new BatchMessage(items, gateway);
+        begun.batch.advance();
+        return begun.complete.future();
+    }
+
     /**
-     * Runs the batch in a message.
+     * Returns the items in a message.
      *
      * @throws KvorumException INVALID_REQUEST if the message is not a batch
      */
-    static Future<JsonObject> answer(Object message, Gateway gateway) {
+    static JsonArray items(Object message) {
         if (message instanceof JsonObject object
                 && object.size() == 1
                 && object.getValue(ITEMS) instanceof JsonArray items) {
-            BatchMessage begun = new BatchMessage(items, gateway);
-            begun.batch.advance();
-            return begun.complete.future();
+            return items;
         }
         throw new KvorumException(
                 FailureCode.INVALID_REQUEST,

@@ -22,16 +22,21 @@ import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.RequestRules;
 import io.kvorum.runtime.PlainJson;
+import io.kvorum.runtime.VertxContexts;
 import io.kvorum.runtime.VertxScheduler;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.Message;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The event bus API, which offers the store to any verticle in the same Vert.x instance. A message is a JSON object
@@ -44,6 +49,9 @@ public final class KvBusRoutes {
     private static final String FAIL = "fail";
 
     private final Vertx vertx;
+    private final Context context;
+    private final Clock clock;
+    private final BusRelay.Slot relays;
     private final Addresses addresses;
     private final Gateway gateway;
     private final RequestRules rules;
@@ -57,10 +65,18 @@ public final class KvBusRoutes {
 
     /** Creates the routes, which must be created, started and stopped on the same context. */
     public KvBusRoutes(Vertx vertx, KvorumConfig config, Clock clock, FollowerLimit limit) {
+        this(vertx, config, clock, limit, new BusRelay.Slot());
+    }
+
+    /** Creates routes that pass all requests but watches to the slot's relay, while it has one. */
+    public KvBusRoutes(Vertx vertx, KvorumConfig config, Clock clock, FollowerLimit limit, BusRelay.Slot relays) {
+        this.context = vertx.getOrCreateContext();
+        this.clock = clock;
+        this.relays = relays;
         this.vertx = vertx;
         this.addresses = new Addresses(config.node().id());
         NodeBus bus = new NodeBus(new VertxBus(vertx), config.node().id());
-        Scheduler scheduler = new VertxScheduler(vertx, vertx.getOrCreateContext(), clock);
+        Scheduler scheduler = new VertxScheduler(vertx, context, clock);
         Admission unlimited = new Admission(Integer.MAX_VALUE, () -> Long.MAX_VALUE);
         this.gateway = new Gateway(bus, () -> config, clock, scheduler, unlimited);
         this.rules = ConfiguredRules.of(config);
@@ -70,14 +86,33 @@ public final class KvBusRoutes {
     }
 
     public void start() {
+        startWithoutWatches();
+        JsonShape shape = shapeOf(Operation.WATCH);
+        serveWatches(Operation.WATCH.wireName(), body -> watch(fields(body, shape)));
+        serveWatches("watch.next", body -> followers.next(fields(body, BusFollowers.SHAPE)));
+        serveWatches("watch.close", body -> followers.close(fields(body, BusFollowers.SHAPE)));
+    }
+
+    /** Serves the requests that a relay can answer. */
+    public void startWithoutWatches() {
         for (Operation operation : Operation.values()) {
-            JsonShape shape = JsonShape.ofRequest(
-                    WHAT, operation.messageExample(), RequestFields.jsonFields(field -> field.isInMessage(operation)));
-            serve(operation.wireName(), operation.isWrite(), body -> reply(operation, fields(body, shape)));
+            if (operation.isSingleKey()) {
+                JsonShape shape = shapeOf(operation);
+                serve(
+                        operation.wireName(),
+                        operation.isWrite(),
+                        body -> run(requests.parse(operation, fields(body, shape), RequestOptions.NONE), (JsonObject)
+                                body));
+            }
         }
-        serve("watch.next", false, body -> followers.next(fields(body, BusFollowers.SHAPE)));
-        serve("watch.close", false, body -> followers.close(fields(body, BusFollowers.SHAPE)));
-        serve("batch", true, body -> BatchMessage.answer(body, gateway));
+        JsonShape shape = shapeOf(Operation.LIST);
+        serve(Operation.LIST.wireName(), false, body -> list(fields(body, shape), (JsonObject) body));
+        serve("batch", true, body -> batch(BatchMessage.items(body)));
+    }
+
+    private static JsonShape shapeOf(Operation operation) {
+        return JsonShape.ofRequest(
+                WHAT, operation.messageExample(), RequestFields.jsonFields(field -> field.isInMessage(operation)));
     }
 
     /** Ends all watches and long polls, like {@link WatchGateway#stop}. Other requests are still accepted. */
@@ -99,37 +134,82 @@ public final class KvBusRoutes {
     private void ended() {
         open--;
         if (open == 0) {
-            finished.complete();
+            finished.tryComplete();
         }
     }
 
-    private Future<JsonObject> reply(Operation operation, JsonFields members) {
-        if (operation == Operation.WATCH) {
-            String key = members.text(RequestFields.KEY.name());
-            return followers.open(key == null ? null : rules.key(key), KeyRequests.options(operation, key, members));
-        }
-        Future<byte[]> answer = operation.isSingleKey()
-                ? run(requests.parse(operation, members, RequestOptions.NONE))
-                : gateway.list(Caller.ANYBODY, KeyRequests.options(operation, null, members))
-                        .answer(() -> {});
-        return answer.map(json -> JsonObjects.read("The response", json));
+    private Future<JsonObject> watch(JsonFields members) {
+        String key = members.text(RequestFields.KEY.name());
+        return followers.open(key == null ? null : rules.key(key), KeyRequests.options(Operation.WATCH, key, members));
     }
 
-    private Future<byte[]> run(KeyRequest request) {
-        if (request.options().get(RequestFields.WAIT) == null) {
-            return requests.execute(Caller.ANYBODY, request);
+    private Future<JsonObject> list(JsonFields members, JsonObject message) {
+        RequestOptions options = KeyRequests.options(Operation.LIST, null, members);
+        return read(() -> gateway.list(Caller.ANYBODY, options).answer(() -> {}), relay -> relay.list(message));
+    }
+
+    private Future<JsonObject> batch(JsonArray items) {
+        BusRelay relay = relays.forRequest();
+        return relay == null ? BatchMessage.answer(items, gateway) : here(relay.batch(items));
+    }
+
+    private Future<JsonObject> run(KeyRequest request, JsonObject message) {
+        Long waitMillis = request.options().get(RequestFields.WAIT);
+        if (waitMillis == null) {
+            BusRelay relay = relays.forRequest();
+            return relay == null
+                    ? requests.execute(Caller.ANYBODY, request).map(KvBusRoutes::parse)
+                    : here(relay.key(request.operation(), message));
         }
-        return watches.read(Sender.TRUSTED, request.key(), request.options(), request.timeoutMillis(), () -> {})
-                .answer()
-                .map(KeyRequests::encodeRead);
+        long deadlineNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
+        return read(
+                () -> watches.read(Sender.TRUSTED, request.key(), request.options(), request.timeoutMillis(), () -> {})
+                        .answer()
+                        .map(KeyRequests::encodeRead),
+                relay -> relay.longPoll(message, request.options().get(RequestFields.IF_NONE_MATCH), deadlineNanos));
+    }
+
+    /** Runs a read that may take long. If a healing interrupts it, the relay takes it over. */
+    private Future<JsonObject> read(Supplier<Future<byte[]>> own, Function<BusRelay, Future<JsonObject>> relayed) {
+        BusRelay relay = relays.forRequest();
+        if (relay != null) {
+            return here(relayed.apply(relay));
+        }
+        return own.get().map(KvBusRoutes::parse).recover(failure -> {
+            BusRelay begun = relays.forRequest();
+            return begun == null ? Future.failedFuture(failure) : here(relayed.apply(begun));
+        });
+    }
+
+    /** Brings a relay's result to this context. The request needs nothing more of this node, so a stop does not wait for it. */
+    private Future<JsonObject> here(Future<JsonObject> relayed) {
+        Promise<JsonObject> result = VertxContexts.promise(context);
+        ended();
+        relayed.onComplete(result);
+        return result.future().andThen(done -> open++);
+    }
+
+    private static JsonObject parse(byte[] answer) {
+        return JsonObjects.read("The response", answer);
     }
 
     private void serve(String name, boolean write, Function<Object, Future<JsonObject>> work) {
         consumers.add(new LocalConsumer(
+                vertx, addresses.kv(name), message -> answer(message, write, work), (message, refusal) -> {
+                    if (relays.forRequest() == null) {
+                        refuse(message, write, refusal);
+                    } else {
+                        answer(message, write, work);
+                    }
+                }));
+    }
+
+    private void serveWatches(String name, Function<Object, Future<JsonObject>> work) {
+        consumers.add(new LocalConsumer(
                 vertx,
                 addresses.kv(name),
-                message -> answer(message, write, work),
-                (message, refusal) -> refuse(message, write, refusal)));
+                message -> answer(message, false, work),
+                (message, refusal) -> refuse(message, false, refusal)));
     }
 
     private void answer(Message<Object> message, boolean write, Function<Object, Future<JsonObject>> work) {

@@ -106,7 +106,7 @@ public final class WaitingRead {
 
     private void judge(ReadAnswer read) {
         reading = false;
-        if (timeIsOver || endsWait(AnswerJson.isFound(read), AnswerJson.etagOrNull(read.versioned()))) {
+        if (timeIsOver || endsWait(known, AnswerJson.isFound(read), AnswerJson.etagOrNull(read.versioned()))) {
             answer.tryComplete(read);
         } else if (watch == null) {
             follow();
@@ -118,7 +118,7 @@ public final class WaitingRead {
     }
 
     /** @param etag null for siblings, which only {@code *} matches */
-    private boolean endsWait(boolean hasValue, String etag) {
+    static boolean endsWait(ETags known, boolean hasValue, String etag) {
         if (known == null) {
             return hasValue;
         }
@@ -167,7 +167,7 @@ public final class WaitingRead {
 
     private void show(boolean hasValue, String etag) {
         named = true;
-        changed = endsWait(hasValue, etag);
+        changed = endsWait(known, hasValue, etag);
         retryMillis = FIRST_RETRY_MILLIS;
     }
 

@@ -106,7 +106,7 @@ final class CoordinatorVerticle extends VerticleBase {
         requests = loop.serveRequests(wait.wrap(CoordinatorService::request));
         clusterHandlers = bus.serve(NodeBus.Part.COORDINATOR, wait.wrap((begun, message) -> begun.clusterHandlers()
                 .dispatch(message)));
-        routes = new KvBusRoutes(vertx, config, shared.clock(), followers);
+        routes = new KvBusRoutes(vertx, config, shared.clock(), followers, shared.relays());
         if (config.access().bus()) {
             routes.start();
         }
@@ -169,8 +169,9 @@ final class CoordinatorVerticle extends VerticleBase {
             return Future.failedFuture(new IllegalStateException("A shutdown is in progress"));
         }
         starting.notices().forEach(LOG::warn);
-        CoordinatorService.Listeners listeners =
-                new CoordinatorService.Listeners(meters, new TransferMeters(registry, view));
+        TransferMeters transfers = new TransferMeters(registry, view);
+        transfers.countOwnLoss(starting);
+        CoordinatorService.Listeners listeners = new CoordinatorService.Listeners(meters, transfers);
         KvorumConfig inForce = stored.conflicts().config();
         CoordinatorService begun = new CoordinatorService(inForce, starting, address, view, ports, listeners);
         service = begun;
@@ -210,6 +211,7 @@ final class CoordinatorVerticle extends VerticleBase {
                         view,
                         voters,
                         begun.moves(),
+                        begun::damagedSources,
                         serveTasks(begun),
                         shared.access()::digest,
                         shared.clusterClock(),

@@ -139,17 +139,17 @@ final class HttpVerticle extends VerticleBase {
      * would be read from the other. Vert.x identifies servers by host name, so each node uses a unique name, and the
      * operating system refuses the second bind. A random port is shared under a random id instead.
      */
-    static Future<SocketAddress> addressOf(Vertx vertx, HttpConfig http) {
+    static Future<SocketAddress> addressOf(Vertx vertx, HttpConfig http, int port) {
         if (!http.listens()) {
             return Future.succeededFuture();
         }
         UUID own = UUID.randomUUID();
         return vertx.executeBlocking(() -> {
             InetAddress host = InetAddress.getByName(http.host());
-            return http.port() == 0
+            return port == 0
                     ? SocketAddress.sharedRandomPort(1 + (own.hashCode() >>> 2), host.getHostAddress())
-                    : SocketAddress.inetSocketAddress(new InetSocketAddress(
-                            InetAddress.getByAddress("kvorum-" + own, host.getAddress()), http.port()));
+                    : SocketAddress.inetSocketAddress(
+                            new InetSocketAddress(InetAddress.getByAddress("kvorum-" + own, host.getAddress()), port));
         });
     }
 

@@ -6,6 +6,7 @@ import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.VertxBus;
 import io.kvorum.cluster.ClusterClock;
 import io.kvorum.config.KvorumConfig;
+import io.kvorum.gateway.BusRelay;
 import io.kvorum.gateway.auth.AccessControl;
 import io.kvorum.node.coordinator.CoordinatorService;
 import io.kvorum.node.meters.LoopDelay;
@@ -40,7 +41,6 @@ import java.util.function.LongSupplier;
 final class LoopPorts implements AutoCloseable {
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
-    private final Shared shared;
     private final HttpWire wire;
     private final LoopDelay delay;
     private final CoordinatorService.Ports ports;
@@ -51,6 +51,7 @@ final class LoopPorts implements AutoCloseable {
      * @param clock the machine's own clock
      * @param readBytes gives the heap that reads of large records may currently use on one loop
      * @param certificates null without TLS
+     * @param relays holds the relay for event bus requests while the node heals
      */
     record Shared(
             KvorumConfig config,
@@ -61,7 +62,8 @@ final class LoopPorts implements AutoCloseable {
             MeterRegistry registry,
             LongSupplier readBytes,
             AccessControl access,
-            NodeCertificates certificates) {}
+            NodeCertificates certificates,
+            BusRelay.Slot relays) {}
 
     /**
      * Opens the resources of one loop.
@@ -69,16 +71,14 @@ final class LoopPorts implements AutoCloseable {
      * @param loop {@link NodeBus#HOME_LOOP}, or the number of a front loop
      */
     LoopPorts(Context context, int loop, Shared shared) {
-        this.shared = shared;
         Vertx vertx = context.owner();
         KvorumConfig config = shared.config();
         String node = config.node().id();
         VertxScheduler scheduler = new VertxScheduler(vertx, context, shared.clock());
-        Names names = new VertxNames(new SystemNames("kvorum-names-" + node, scheduler::soon), vertx);
-        wire = NodeOptions.wire(vertx, config, shared.certificates(), names, shared.clock(), scheduler);
+        wire = openWire(vertx, shared, scheduler);
         ports = new CoordinatorService.Ports(
                 new NodeBus(new VertxBus(vertx), node, loop),
-                config.isGuarded() ? guarded(wire) : wire,
+                guarded(wire, shared),
                 scheduler,
                 shared.clusterClock(),
                 shared.entropy(),
@@ -87,6 +87,13 @@ final class LoopPorts implements AutoCloseable {
         delay = new LoopDelay(shared.registry(), scheduler, shared.clock(), () -> cpuNanos(Thread.currentThread()));
         delay.start();
         showProcessorTime(shared.registry(), loop == NodeBus.HOME_LOOP ? "home" : "front" + loop);
+    }
+
+    static HttpWire openWire(Vertx vertx, Shared shared, VertxScheduler scheduler) {
+        KvorumConfig config = shared.config();
+        Names names =
+                new VertxNames(new SystemNames("kvorum-names-" + config.node().id(), scheduler::soon), vertx);
+        return NodeOptions.wire(vertx, config, shared.certificates(), names, shared.clock(), scheduler);
     }
 
     private static void showProcessorTime(MeterRegistry registry, String loop) {
@@ -117,19 +124,26 @@ final class LoopPorts implements AutoCloseable {
      * Whether a peer's response must be signed. Peers may lack the secret while access.required is false, or if
      * certificates prove their identity.
      */
-    private boolean needsSignature(Wire.Reply reply) {
+    private static boolean needsSignature(Wire.Reply reply, Shared shared) {
         return shared.access().goesByCertificates()
                 ? !reply.isCertified()
                 : shared.config().access().required();
     }
 
     /** Wraps the wire to sign calls if there is a cluster secret, and to track which peers this node still calls. */
-    private Wire guarded(Wire bare) {
+    static Wire guarded(Wire bare, Shared shared) {
+        if (!shared.config().isGuarded()) {
+            return bare;
+        }
         AccessControl access = shared.access();
         Wire signing = access.signatures() == null
                 ? bare
                 : new SigningWire(
-                        bare, access.signatures()::own, this::needsSignature, shared.clock(), shared.entropy());
+                        bare,
+                        access.signatures()::own,
+                        reply -> needsSignature(reply, shared),
+                        shared.clock(),
+                        shared.entropy());
         return call -> {
             String receiver = call.headers().get(InternalHeaders.RECEIVER);
             if (receiver != null) {

@@ -5,6 +5,7 @@ import io.kvorum.config.IneffectiveSettings;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.gateway.BusRelay;
 import io.kvorum.http.health.HealthSource;
 import io.kvorum.node.settings.ConfigFile;
 import io.kvorum.node.settings.NodeOptions;
@@ -28,7 +29,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A running Kvorum node, as its owner sees it. It is started once and stopped once, outside the owner's context, and a stop
- * waits for the start to end. {@link NodeWiring} has its parts. Callable from any thread.
+ * waits for the start to end. {@link NodeWiring} has its parts, and {@link Supervisor} replaces them when the node
+ * heals itself. Callable from any thread.
  */
 public final class Node {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
@@ -36,7 +38,7 @@ public final class Node {
     private final Vertx vertx;
     private final String id;
     private final NodeTimers timers;
-    private final NodeWiring wiring;
+    private final Supervisor supervisor;
     private final Promise<Void> started = Promise.promise();
     /** It has no context, so that a caller still gets the result after Vert.x has closed. */
     private final Promise<Void> stopped = Promise.promise();
@@ -62,7 +64,12 @@ public final class Node {
         this.timers = timers;
         this.neighbours = VertxNodes.of(vertx);
         this.starter = vertx.getOrCreateContext();
-        this.wiring = new NodeWiring(vertx, config, salvage, eventLoops, timers, configFile, applicationMeters, heap);
+        BusRelay.Slot relays = new BusRelay.Slot();
+        this.supervisor = new Supervisor(
+                config,
+                salvage,
+                (mode, port) -> new NodeWiring(
+                        vertx, config, mode, port, relays, eventLoops, timers, configFile, applicationMeters, heap));
     }
 
     /**
@@ -134,12 +141,16 @@ public final class Node {
         }
         Promise<Node> result = VertxContexts.promise(starter);
         apart(vertx, () -> Future.<Void>succeededFuture()
-                        .compose(begun -> wiring.start())
+                        .compose(begun -> supervise(Vertx.currentContext()))
                         .onComplete(started))
                 .map(this)
                 .recover(failure -> stop().transform(ignored -> Future.failedFuture(failure)))
                 .onComplete(result);
         return result.future();
+    }
+
+    private Future<Void> supervise(Context own) {
+        return supervisor.start(own, task -> own.runOnContext(now -> task.run()));
     }
 
     /**
@@ -172,23 +183,23 @@ public final class Node {
      * server.
      */
     public int port() {
-        return wiring.port();
+        return supervisor.port();
     }
 
     /** Returns the ids of the known members, including this node. Call this only after the node has started. */
     public List<String> memberIds() {
-        Topology known = wiring.topology();
+        Topology known = supervisor.topology();
         return known.equals(Topology.NONE) ? List.of(id) : known.memberIds();
     }
 
     /** Returns a future that fails if the node cannot continue, for example after a failed fsync. It never succeeds. */
     public Future<Void> failure() {
-        return wiring.failure();
+        return supervisor.failure();
     }
 
     /** Succeeds while the node accepts requests, like {@code /health/ready}, and otherwise fails with the reason. */
     public Future<Void> ready() {
-        HealthSource.Status status = wiring.status();
+        HealthSource.Status status = supervisor.wiring().status();
         if (status == HealthSource.Status.UP) {
             return Future.succeededFuture();
         }
@@ -220,15 +231,13 @@ public final class Node {
     public synchronized Future<Void> stop() {
         if (!isStopping) {
             isStopping = true;
-            wiring.refuseRequests();
             LOG.info("Node {} is stopping", id);
-            if (!started.future().isComplete()) {
-                wiring.giveUpStarting();
-            }
             // Wait for startup to end. A half-deployed verticle could not be undeployed, and would use the disk after
             // the lock is released.
-            started.future()
-                    .transform(ended -> apart(vertx, () -> wiring.stop().andThen(done -> release())))
+            supervisor
+                    .beginStop(started.future())
+                    .transform(ended ->
+                            apart(vertx, () -> supervisor.wiring().stop().andThen(done -> release())))
                     .onComplete(stopped);
         }
         return stopped.future();
@@ -238,7 +247,7 @@ public final class Node {
     private void release() {
         try {
             VertxContexts.removeCloseHook(starter, whenStarterCloses);
-            wiring.closeMeters();
+            supervisor.wiring().closeMeters();
         } finally {
             neighbours.remove(id);
         }

@@ -7,11 +7,13 @@ import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.HttpConfig;
 import io.kvorum.config.KvorumConfig;
+import io.kvorum.gateway.BusRelay;
 import io.kvorum.gateway.auth.AccessControl;
 import io.kvorum.http.health.HealthSource;
 import io.kvorum.http.health.WarmUp;
 import io.kvorum.http.internal.TakenCalls;
 import io.kvorum.http.server.ServerLoad;
+import io.kvorum.node.healing.HealingMark;
 import io.kvorum.node.meters.DiskMeters;
 import io.kvorum.node.meters.JvmMeters;
 import io.kvorum.node.meters.MirroringRegistry;
@@ -41,6 +43,7 @@ import io.kvorum.runtime.VertxContexts;
 import io.kvorum.runtime.rocks.RocksTables;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.StorageSettings;
+import io.kvorum.storage.metadata.DamageMark;
 import io.kvorum.storage.quota.Quotas;
 import io.kvorum.tls.NodeCertificates;
 import io.kvorum.tls.NodeCredentials;
@@ -50,6 +53,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
@@ -61,6 +65,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -68,7 +73,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The parts of one {@link Node}. It locks the data directory, and builds, starts and stops the verticles in order.
+ * The parts of one {@link Node}, from a start to a stop. It locks the data directory, and builds, starts and stops the verticles in order.
  *
  * <p>The HTTP server starts first, so that liveness checks pass and all other requests get "not ready" while the log is
  * replayed. Storage, the coordinator and snapshots follow, and then the node looks for its cluster.
@@ -87,7 +92,12 @@ final class NodeWiring {
     private final KvorumConfig config;
     private final ConflictSetting conflicts;
     private final NodeTimers timers;
+    private final StartMode mode;
     private final boolean salvage;
+    /** Differs from {@code http.port} if that is 0, and former parts of the node have chosen a port. */
+    private final int listenPort;
+
+    private final BusRelay.Slot relays;
     private final EventLoops loops;
     private final Clock clock;
     private final Entropy entropy = new SecureEntropy();
@@ -117,19 +127,25 @@ final class NodeWiring {
     private final ReplicationMeters replicationMeters;
     private FileDisk disk;
     private RocksTables tables;
+    private HealingMark healingMark;
     private DiskMeters diskMeters;
     private volatile ServerLoad load;
     private LoopPorts.Shared shared;
     private List<FrontVerticle> fronts;
     private volatile CoordinatorVerticle coordinator;
     private boolean isRestart;
+    /** Null until {@link #stop} is called. */
+    private Future<Void> stopped;
+
     private long filesTimer = -1;
     private long trimTimer = -1;
 
     NodeWiring(
             Vertx vertx,
             KvorumConfig config,
-            boolean salvage,
+            StartMode mode,
+            int listenPort,
+            BusRelay.Slot relays,
             int eventLoops,
             NodeTimers timers,
             ConfigFile configFile,
@@ -142,7 +158,10 @@ final class NodeWiring {
         this.timers = timers;
         this.clock = timers.clock();
         this.state = new NodeState(clock, this::timeForIds, this::quotasInForce);
-        this.salvage = salvage;
+        this.mode = mode;
+        this.listenPort = listenPort;
+        this.salvage = mode == StartMode.SALVAGE || mode == StartMode.HEAL;
+        this.relays = relays;
         this.configFile = configFile;
         this.reloaded = new ReloadedSettings(config);
         this.memory = new RequestMemory(NodeOptions.heapBytes(config));
@@ -153,6 +172,8 @@ final class NodeWiring {
                 ? new PrometheusMeterRegistry(PrometheusConfig.DEFAULT)
                 : new MirroringRegistry(applicationMeters, config.node().id());
         this.storageMeters = new StorageMeters(registry, clock, this::fail);
+        storageMeters.watchHealing(view::healing);
+        storageMeters.damage().onSuccess(message -> view.showDamage(null));
         this.replicationMeters = new ReplicationMeters(registry);
         this.access = new AccessControl(config, clock, registry);
         this.certificates = config.tls().isOn()
@@ -183,29 +204,15 @@ final class NodeWiring {
                 registry,
                 () -> memory.readBytes() / loops.count(),
                 access,
-                certificates);
+                certificates,
+                relays);
         fronts = loops.fronts().stream()
                 .map(number -> new FrontVerticle(number, shared, view, replicationMeters))
                 .toList();
         return vertx.<Void>executeBlocking(this::watchFiles)
                 .compose(read -> vertx.<Void>executeBlocking(() -> openDisk(directory)))
                 .compose(opened -> listen())
-                .compose(listening -> {
-                    StorageVerticle opening = new StorageVerticle(
-                            storage,
-                            NodeOptions.retention(config),
-                            storage.engine() == EngineType.MEMORY ? disk::overwrittenBy : (loop, owner) -> disk,
-                            tables,
-                            clusterClock,
-                            entropy,
-                            storageMeters,
-                            diskMeters);
-                    return deploy(opening)
-                            .compose(recovered -> followQuotas(opening))
-                            .map(inForce -> opening.service())
-                            .onSuccess(service -> memory.watch(service::takenMemory))
-                            .onSuccess(service -> view.watch(service::writeProgress));
-                })
+                .compose(listening -> openStorage(storage))
                 .compose(recovered -> vertx.executeBlocking(() -> newCoordinator(recovered)))
                 .compose(made -> inOrder(loops.fronts(), loop -> deploy(fronts.get(loop - 1), loop, deployed::push))
                         .map(made))
@@ -213,19 +220,39 @@ final class NodeWiring {
                 .compose(deployed -> deploy(new SnapshotVerticle(
                         config.node().id(), config.snapshot().intervalSeconds() * 1_000L, storageMeters)))
                 .compose(deployed -> coordinator.open(this::loseCluster, this::isCatchingUp))
-                .onSuccess(ready -> becomeReady());
+                .compose(open -> vertx.executeBlocking(healingMark::finish))
+                .map(this::becomeReady);
+    }
+
+    private Future<StorageService> openStorage(StorageSettings storage) {
+        StorageVerticle opening = new StorageVerticle(
+                storage,
+                NodeOptions.retention(config),
+                storage.engine() == EngineType.MEMORY ? disk::overwrittenBy : (loop, owner) -> disk,
+                tables,
+                clusterClock,
+                entropy,
+                storageMeters,
+                diskMeters);
+        return deploy(opening)
+                .compose(recovered -> followQuotas(opening))
+                .map(inForce -> opening.service())
+                .onSuccess(service -> memory.watch(service::takenMemory))
+                .onSuccess(service -> view.watch(service::writeProgress));
     }
 
     private boolean isCatchingUp() {
         return httpVerticles.stream().anyMatch(HttpVerticle::isCatchingUp);
     }
 
-    private void becomeReady() {
+    private Void becomeReady(long healedMillis) {
+        view.showHealed(healedMillis);
         if (isRestart) {
             view.serving().requireWarmUp(new WarmUp(clock, JvmMeters::compilerMillis, timers.warmUpMillis()));
         }
         state.enter(HealthSource.Status.UP);
         ConsoleUrl.of(config, port()).ifPresent(url -> LOG.info("The console is at {}", url));
+        return null;
     }
 
     /**
@@ -246,7 +273,7 @@ final class NodeWiring {
     }
 
     private Future<Void> listen() {
-        Future<SocketAddress> address = HttpVerticle.addressOf(vertx, config.http());
+        Future<SocketAddress> address = HttpVerticle.addressOf(vertx, config.http(), listenPort);
         return inOrder(loops.ofHttp(), loop -> {
             HttpVerticle http = new HttpVerticle(
                     loop,
@@ -362,6 +389,14 @@ final class NodeWiring {
         tables = new RocksTables(disk.directory(), NodeOptions.tableBytes(config));
         LOG.info("The data directory is {}", directory.toAbsolutePath().normalize());
         StartingAccess.requireAccountsIfSecured(config, access, disk);
+        healingMark = new HealingMark(disk, tables);
+        if (mode == StartMode.HEAL) {
+            healingMark.begin(clock.wallMillis());
+        } else if (mode == StartMode.VERIFY) {
+            for (long table : tables.list()) {
+                DamageMark.write(disk, table);
+            }
+        }
         conflicts.read(new StateDirectory(disk, clock, salvage));
         diskMeters =
                 new DiskMeters(registry, disk, tables::bytes, config.limits().diskReserveBytes());
@@ -434,7 +469,15 @@ final class NodeWiring {
         }
     }
 
-    Future<Void> stop() {
+    /** Later calls return the result of the first. */
+    synchronized Future<Void> stop() {
+        if (stopped == null) {
+            stopped = stopParts();
+        }
+        return stopped;
+    }
+
+    private Future<Void> stopParts() {
         return undeployAll().transform(result -> vertx.<Void>executeBlocking(this::closeDisk)
                 .compose(closed ->
                         result.succeeded() ? Future.<Void>succeededFuture() : Future.failedFuture(result.cause())));
@@ -446,6 +489,16 @@ final class NodeWiring {
             disk.close();
         }
         return null;
+    }
+
+    /** Completes with a description when the running store has found damage that only a salvage removes. */
+    Future<String> damage() {
+        return storageMeters.damage();
+    }
+
+    /** Prepares the healing of this node's files on the context. The node must have got as far as reading them. */
+    Healing newHealing(Context context, Executor loop) {
+        return new Healing(context, loop, shared, address(), view, disk, tables, files);
     }
 
     void closeMeters() {

@@ -86,6 +86,21 @@ public interface Tables {
     /** Closes a table and renames it with this suffix, so that {@link #list} ignores it. */
     void setAside(long number, String ending) throws IOException;
 
+    /** The names of the tables that were set aside. The default suits tables that are plain files, which {@link Disk} lists. */
+    default List<String> listSetAside() throws IOException {
+        return List.of();
+    }
+
+    /** Deletes a table that {@link #listSetAside} names. */
+    default void deleteSetAside(String name) throws IOException {
+        throw new IOException("No table was set aside as " + name);
+    }
+
+    /** The size of the tables on disk. */
+    default long bytes() throws IOException {
+        return usage().bytes();
+    }
+
     /** A table's data files, for salvaging a table that cannot be read as a whole. */
     List<TableFile> files(long number) throws IOException;
 

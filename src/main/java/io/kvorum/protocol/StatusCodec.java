@@ -3,6 +3,7 @@ package io.kvorum.protocol;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvorum.cluster.ClockStatus;
 import io.kvorum.cluster.Sickness;
+import io.kvorum.cluster.status.HealingStatus;
 import io.kvorum.cluster.status.NodeStatus;
 import io.kvorum.cluster.status.OldFilesStatus;
 import io.kvorum.cluster.status.QuotaStatus;
@@ -50,6 +51,7 @@ public final class StatusCodec {
             writeQuotas(json, status.quotas());
             json.writeObjectField("staleFiles", status.staleFiles());
             writeOldFiles(json, status.oldFiles());
+            writeHealing(json, status.healing());
             TaskCodec.write(json, status.tasks());
             if (status.settings() != null) {
                 writeSettings(json, status.settings());
@@ -142,6 +144,22 @@ public final class StatusCodec {
         }
     }
 
+    /** Writes {@code "healing":{"damaged","obstacle","healedMs","damagedSources"}}, or nothing for null. */
+    public static void writeHealing(JsonGenerator json, HealingStatus healingOrNull) throws IOException {
+        if (healingOrNull != null) {
+            json.writeObjectFieldStart("healing");
+            json.writeBooleanField("damaged", healingOrNull.damaged());
+            json.writeStringField("obstacle", healingOrNull.obstacle());
+            json.writeNumberField("healedMs", healingOrNull.healedMillis());
+            json.writeArrayFieldStart("damagedSources");
+            for (String id : healingOrNull.damagedSources()) {
+                json.writeString(id);
+            }
+            json.writeEndArray();
+            json.writeEndObject();
+        }
+    }
+
     /** Writes {@code "unreachable":["node3"]}, or that field as null. */
     public static void writeUnreachable(JsonGenerator json, List<String> idsOrNull) throws IOException {
         if (idsOrNull == null) {
@@ -203,7 +221,8 @@ public final class StatusCodec {
                 json.getValue("oldFiles") instanceof JsonObject oldFiles ? oldFiles(oldFiles) : null,
                 number(json, "heldBackBytes"),
                 json.getValue("tasks") instanceof JsonArray tasks ? TaskCodec.read(tasks) : null,
-                json.getValue("settings") instanceof JsonObject settings ? settings(settings) : null);
+                json.getValue("settings") instanceof JsonObject settings ? settings(settings) : null,
+                json.getValue("healing") instanceof JsonObject healing ? healing(healing) : null);
     }
 
     private static void writeSettings(JsonGenerator json, SettingsStatus settings) throws IOException {
@@ -223,6 +242,16 @@ public final class StatusCodec {
         Long w = number(json, "w");
         Long r = number(json, "r");
         return w == null || r == null ? null : new SettingsStatus(matching, w, r);
+    }
+
+    private static HealingStatus healing(JsonObject json) {
+        return json.getValue("damaged") instanceof Boolean damaged
+                ? new HealingStatus(
+                        damaged,
+                        text(json, "obstacle"),
+                        Objects.requireNonNullElse(number(json, "healedMs"), 0L),
+                        json.getValue("damagedSources") instanceof JsonArray ids ? texts(ids) : List.of())
+                : null;
     }
 
     private static OldFilesStatus oldFiles(JsonObject json) {

@@ -8,10 +8,12 @@ final class Mutants {
     static final List<Mutant> ALL = Stream.of(
                     StorageMutants.ALL,
                     DiskMutants.ALL,
+                    BadBlockMutants.ALL,
                     VersionMutants.ALL,
                     QuorumMutants.ALL,
                     MemberMutants.ALL,
                     MistakeMutants.ALL,
+                    HealingMutants.ALL,
                     RepairMutants.ALL,
                     PurgeMutants.ALL,
                     TaskMutants.ALL,

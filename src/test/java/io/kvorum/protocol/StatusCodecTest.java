@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.cluster.ClockStatus;
 import io.kvorum.cluster.Sickness;
+import io.kvorum.cluster.status.HealingStatus;
 import io.kvorum.cluster.status.NodeStatus;
 import io.kvorum.cluster.status.OldFilesStatus;
 import io.kvorum.cluster.status.QuotaStatus;
@@ -59,7 +60,8 @@ class StatusCodecTest {
                 List.of(
                         new TaskStatus("rebuild", 0.25, 1_000, 60L, 2, true, null),
                         new TaskStatus("backup", null, 0, null, 400, false, new TaskStatus.Command("7", "10.0.0.7:1"))),
-                new SettingsStatus(Map.of("conflicts", "lww", "limits.valueBytes", "1024"), 2, 1));
+                new SettingsStatus(Map.of("conflicts", "lww", "limits.valueBytes", "1024"), 2, 1),
+                new HealingStatus(true, "node2 is not serving", 9, List.of("node3")));
         NodeStatus unknown = NodeStatuses.basic("starting", "0.1.0", null, 4, null, null, null, null, 5L, null);
         assertThat(StatusCodec.decode(Buffer.buffer(StatusCodec.encode(known)))).isEqualTo(known);
         assertThat(StatusCodec.decode(Buffer.buffer(StatusCodec.encode(unknown))))

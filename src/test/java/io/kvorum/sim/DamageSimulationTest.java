@@ -14,7 +14,7 @@ class DamageSimulationTest {
 
     @Test
     @Tag("seeds")
-    void damage_to_one_directory_causes_no_wrong_response_and_harms_no_other_node() {
+    void damage_causes_no_wrong_response_and_one_damaged_node_needs_no_operator() {
         new SeedTest("damage", DamageSimulationTest.class, 1, DamageSimulationTest::run).run(run -> {
             if (run.passedSeeds() >= MIN_SEEDS_FOR_COVERAGE) {
                 run.coverage()
@@ -26,6 +26,9 @@ class DamageSimulationTest {
                                 "file DELETED",
                                 "directory swapped",
                                 "damage after a purge",
+                                "healed at a start",
+                                "healed while running",
+                                "two damaged",
                                 "salvaged");
             }
         });

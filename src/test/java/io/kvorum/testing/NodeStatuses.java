@@ -1,9 +1,15 @@
 package io.kvorum.testing;
 
+import io.kvorum.cluster.Sickness;
+import io.kvorum.cluster.status.HealingStatus;
 import io.kvorum.cluster.status.NodeStatus;
+import io.kvorum.cluster.status.OldFilesStatus;
+import io.kvorum.cluster.status.SettingsStatus;
 import io.kvorum.cluster.status.TaskStatus;
 import io.kvorum.cluster.status.VotingStatus;
+import io.kvorum.quorum.QuorumSpec;
 import java.util.List;
+import java.util.Map;
 
 /** Builds {@link NodeStatus} values for tests that need only a few of its many components. */
 public final class NodeStatuses {
@@ -34,7 +40,38 @@ public final class NodeStatuses {
                 null,
                 null,
                 tasks,
+                null,
                 null);
+    }
+
+    /** Adds what a damaged peer checks before it heals itself. */
+    public static NodeStatus withHealing(
+            NodeStatus basic, Sickness sickness, OldFilesStatus oldFiles, QuorumSpec quorum, HealingStatus healing) {
+        return new NodeStatus(
+                basic.state(),
+                null,
+                null,
+                basic.epoch(),
+                basic.keys(),
+                null,
+                null,
+                null,
+                null,
+                basic.voting(),
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                sickness,
+                null,
+                null,
+                oldFiles,
+                null,
+                null,
+                new SettingsStatus(Map.of(), quorum.w(), quorum.r()),
+                healing);
     }
 
     /** Returns a status with only the basic figures and the voting status. All other components are null. */
@@ -60,6 +97,7 @@ public final class NodeStatuses {
                 memoryUsedBytes,
                 memoryLimitBytes,
                 voting,
+                null,
                 null,
                 null,
                 null,

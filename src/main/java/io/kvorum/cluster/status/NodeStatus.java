@@ -32,6 +32,7 @@ import java.util.List;
  * @param heldBackBytes the size of the tombstones that the node cannot purge because members are down
  * @param tasks the long tasks that the node runs, and those that commands report to it
  * @param settings the settings that must fit those of the other nodes
+ * @param healing whether the node's files are damaged, and when it last healed itself
  */
 public record NodeStatus(
         String state,
@@ -56,7 +57,8 @@ public record NodeStatus(
         OldFilesStatus oldFiles,
         Long heldBackBytes,
         List<TaskStatus> tasks,
-        SettingsStatus settings) {
+        SettingsStatus settings,
+        HealingStatus healing) {
     /** The node holds all its key ranges. */
     public static final String UP = "up";
     /** The node has yet to receive some key ranges. */

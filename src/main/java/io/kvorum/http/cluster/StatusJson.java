@@ -111,6 +111,7 @@ public final class StatusJson {
         StatusCodec.writeQuotas(json, told == null ? null : told.quotas());
         json.writeObjectField("staleFiles", told == null ? null : told.staleFiles());
         StatusCodec.writeOldFiles(json, told == null ? null : told.oldFiles());
+        StatusCodec.writeHealing(json, told == null ? null : told.healing());
         if (told != null && told.accounts() != null) {
             json.writeStringField("accounts", told.accounts());
         }

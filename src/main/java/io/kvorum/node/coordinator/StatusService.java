@@ -10,6 +10,7 @@ import io.kvorum.bus.StatusMessages.MemberStatus;
 import io.kvorum.cluster.ClusterClock;
 import io.kvorum.cluster.NodeHealth;
 import io.kvorum.cluster.Topology;
+import io.kvorum.cluster.status.HealingStatus;
 import io.kvorum.cluster.status.NodeStatus;
 import io.kvorum.cluster.status.OldFilesStatus;
 import io.kvorum.cluster.status.QuotaStatus;
@@ -52,6 +53,7 @@ public final class StatusService {
     private final NodeHealth health;
     private final Supplier<Quotas> quotas;
     private final Supplier<OldFilesStatus> oldFiles;
+    private final Supplier<HealingStatus> healing;
     private final VoterMonitor voters;
     private final Moves moves;
     private final TaskService tasks;
@@ -72,6 +74,7 @@ public final class StatusService {
             NodeView view,
             VoterMonitor voters,
             Moves moves,
+            Supplier<List<String>> damagedSources,
             TaskService tasks,
             Supplier<String> accounts,
             ClusterClock clock,
@@ -83,6 +86,7 @@ public final class StatusService {
         this.health = view.health();
         this.quotas = view::quotas;
         this.oldFiles = view::oldFiles;
+        this.healing = () -> view.healing().withDamagedSources(damagedSources.get());
         this.voters = voters;
         this.moves = moves;
         this.tasks = tasks;
@@ -125,7 +129,8 @@ public final class StatusService {
                 oldFiles.get(),
                 figure("kvorum.purge.held.back.bytes"),
                 tasks.statuses(),
-                settings(seen.layout().spec()));
+                settings(seen.layout().spec()),
+                healing.get());
     }
 
     private SettingsStatus settings(QuorumSpec quorum) {
@@ -192,7 +197,7 @@ public final class StatusService {
                 .toList();
         return Future.all(nodes).map(done -> new StatusSummary(
                         seen, nodes.stream().map(Future::result).toList())
-                .status());
+                .status(clock.wallMillis()));
     }
 
     /** Gets a member's status. The future never fails, because a failed call is reported as a status too. */

@@ -12,6 +12,7 @@ import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.status.ClusterTasks;
 import io.kvorum.replication.status.FaultTolerance;
+import io.kvorum.replication.status.HealingWarnings;
 import io.kvorum.replication.status.MoveProgress;
 import io.kvorum.replication.status.NodeWarnings;
 import io.kvorum.replication.status.SettingWarnings;
@@ -40,7 +41,7 @@ final class StatusSummary {
         this.zones = view.topology().namedZones(view.topology().nodeIds());
     }
 
-    ClusterStatus status() {
+    ClusterStatus status(long nowMillis) {
         Layout layout = view.layout();
         ClusterTasks tasks = new ClusterTasks(told());
         return new ClusterStatus(
@@ -57,11 +58,12 @@ final class StatusSummary {
                 tolerates(layout),
                 view.move() == null ? null : MoveProgress.of(layout, view.move(), told()),
                 tasks,
-                warnings(layout, tasks));
+                warnings(layout, tasks, nowMillis));
     }
 
-    private List<String> warnings(Layout layout, ClusterTasks tasks) {
-        List<String> warnings = new ArrayList<>(NodeWarnings.of(told(), view.topology()::isMember));
+    private List<String> warnings(Layout layout, ClusterTasks tasks, long nowMillis) {
+        List<String> warnings = new ArrayList<>(HealingWarnings.of(told(), nowMillis));
+        warnings.addAll(NodeWarnings.of(told(), view.topology()::isMember));
         SettingWarnings settings = new SettingWarnings(told());
         warnings.addAll(settings.differences());
         // Once a move has set the quorums, the nodes ignore their own.

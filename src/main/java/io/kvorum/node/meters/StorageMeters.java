@@ -1,5 +1,6 @@
 package io.kvorum.node.meters;
 
+import io.kvorum.cluster.status.HealingStatus;
 import io.kvorum.port.Clock;
 import io.kvorum.port.DamagedTableException;
 import io.kvorum.storage.EngineType;
@@ -10,12 +11,15 @@ import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +37,7 @@ public final class StorageMeters implements StorageListener {
     private final Timer fsync;
     private final DistributionSummary batchRecords;
     private final DistributionSummary batchBytes;
+    private final Promise<String> damage = Promise.promise();
     private final RecoveryPace recoveryPace = new RecoveryPace();
     /** When a snapshot was last written, or skipped as unnecessary. */
     private volatile long coveredMillis;
@@ -106,6 +111,27 @@ public final class StorageMeters implements StorageListener {
     /** Registers only the key count, for the disk engine, whose records are not limited by memory. */
     public void watchKeys(LongSupplier keys) {
         gauge("kvorum.keys", "Keys with a value, including expired values that have not been removed yet", keys);
+    }
+
+    public void watchHealing(Supplier<HealingStatus> healing) {
+        gauge(
+                "kvorum.storage.damaged",
+                "1 while the node has damaged files that it has not salvaged",
+                () -> healing.get().damaged() ? 1 : 0);
+        gauge(
+                "kvorum.storage.last.healed.timestamp.seconds",
+                "When the node last salvaged damaged files by itself; 0 if it never has",
+                () -> healing.get().healedMillis() / 1_000);
+    }
+
+    /** Completes with a description, on the store's thread, when the running store has found its table damaged. */
+    public Future<String> damage() {
+        return damage.future();
+    }
+
+    @Override
+    public void tableDamaged(String message) {
+        damage.tryComplete(message);
     }
 
     public void showEngine(EngineType engine) {

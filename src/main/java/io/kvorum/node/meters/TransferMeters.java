@@ -1,6 +1,7 @@
 package io.kvorum.node.meters;
 
 import io.kvorum.cluster.Incarnation;
+import io.kvorum.cluster.StartingState;
 import io.kvorum.cluster.Topology;
 import io.kvorum.node.state.NodeView;
 import io.kvorum.replication.transfer.TransferListener;
@@ -38,6 +39,13 @@ public final class TransferMeters implements TransferListener {
                 .description("1 while this node is joining, taking part in a layout change, or not yet able to serve"
                         + " all its key ranges")
                 .register(registry);
+    }
+
+    /** Counts the loss of a node that has always been alone, which is never {@link #behind} another. */
+    public void countOwnLoss(StartingState starting) {
+        if (starting.lostRecords() && starting.alwaysAlone()) {
+            losses.increment();
+        }
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.NodeHealth;
 import io.kvorum.cluster.Topology;
+import io.kvorum.cluster.status.HealingStatus;
 import io.kvorum.cluster.status.OldFilesStatus;
 import io.kvorum.http.exchange.PublishedState;
 import io.kvorum.http.health.ServingCheck;
@@ -12,6 +13,7 @@ import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.storage.engine.WriteProgress;
 import io.kvorum.storage.quota.Quotas;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 
@@ -32,6 +34,7 @@ public final class NodeView implements PublishedState {
     private volatile Layout layout;
     private volatile Incarnations incarnations;
     private volatile Levels levels;
+    private volatile HealingStatus healing = HealingStatus.INTACT;
 
     /** Creates a view in which nothing is known yet. */
     public NodeView(String node) {
@@ -82,6 +85,19 @@ public final class NodeView implements PublishedState {
     /** Sets the source of the record count of each set-aside file, by path, once the disk is open. */
     public void watchSetAside(Supplier<SortedMap<String, Long>> ofDisk) {
         setAside = ofDisk;
+    }
+
+    public HealingStatus healing() {
+        return healing;
+    }
+
+    /** Publishes that the node's files are damaged, which keeps the other members from healing themselves. */
+    public synchronized void showDamage(String obstacleOrNull) {
+        healing = new HealingStatus(true, obstacleOrNull, healing.healedMillis(), List.of());
+    }
+
+    public synchronized void showHealed(long healedMillis) {
+        healing = new HealingStatus(healing.damaged(), healing.obstacle(), healedMillis, List.of());
     }
 
     public OldFilesStatus oldFiles() {

@@ -1,8 +1,10 @@
 package io.kvorum.node.state;
 
+import io.kvorum.cluster.Topology;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Disk;
 import io.kvorum.port.DiskFullException;
+import io.kvorum.ring.Placement;
 import io.kvorum.storage.StorageException;
 import io.kvorum.storage.metadata.Durable;
 import io.kvorum.version.MalformedRecordException;
@@ -65,6 +67,17 @@ public final class StateDirectory {
         } catch (MalformedRecordException e) {
             return Optional.empty();
         }
+    }
+
+    /** Returns the newest readable member list, without changing any file. */
+    public Optional<Topology> peekMembers() throws IOException {
+        Optional<Topology> current = peek(StateFile.TOPOLOGY);
+        return current.isPresent() ? current : peek(StateFile.SETTLED);
+    }
+
+    /** Returns the settings with which the keys were placed, if they are readable. */
+    public Optional<Placement> peekPlacement() throws IOException {
+        return peek(StateFile.PLACEMENT);
     }
 
     private <T> Optional<T> decode(StateFile<T> file) throws IOException, MalformedRecordException {

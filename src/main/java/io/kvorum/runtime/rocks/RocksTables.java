@@ -9,6 +9,7 @@ import io.kvorum.storage.StorageException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -45,6 +46,7 @@ public final class RocksTables implements Tables, AutoCloseable {
     }
 
     /** The tables' size on disk. A file that is deleted meanwhile counts as empty. */
+    @Override
     public long bytes() throws IOException {
         long bytes = 0;
         for (long number : list()) {
@@ -140,6 +142,20 @@ public final class RocksTables implements Tables, AutoCloseable {
     public synchronized void setAside(long number, String ending) throws IOException {
         closeTable(number);
         Files.move(path(number), directory.resolve(Tables.name(number) + ending));
+    }
+
+    @Override
+    public List<String> listSetAside() throws IOException {
+        return entries(directory).stream()
+                .filter(entry -> Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS))
+                .map(folder -> folder.getFileName().toString())
+                .filter(name -> name.matches("table-[0-9]+\\..+"))
+                .toList();
+    }
+
+    @Override
+    public void deleteSetAside(String name) throws IOException {
+        deleteDirectory(directory.resolve(name));
     }
 
     private void closeTable(long number) {

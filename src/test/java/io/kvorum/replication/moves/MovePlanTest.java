@@ -94,6 +94,7 @@ class MovePlanTest {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 

@@ -18,7 +18,7 @@ class MoveProgressTest {
     private static NodeStatus copied(Double share) {
         return new NodeStatus(
                 "up", null, null, 1, null, null, null, null, null, null, null, null, share, null, null, null, null,
-                null, null, null, null, null, null);
+                null, null, null, null, null, null, null);
     }
 
     @Test

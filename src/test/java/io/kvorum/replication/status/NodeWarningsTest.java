@@ -40,6 +40,7 @@ class NodeWarningsTest {
                 oldFiles,
                 null,
                 null,
+                null,
                 null);
     }
 
@@ -137,6 +138,7 @@ class NodeWarningsTest {
                 null,
                 null,
                 bytes,
+                null,
                 null,
                 null);
     }

@@ -7,6 +7,8 @@ import io.kvorum.replication.transfer.TransferListener;
 import io.kvorum.sim.runtime.SimTime;
 import io.kvorum.storage.StorageListener;
 import io.kvorum.testing.Coverage;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -25,6 +27,8 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
     private final Runnable onDataLossDetected;
     /** Whether the node has reported that it cannot check its old files without the operator. */
     private boolean awaitsOperator;
+
+    private final Promise<String> damage = Promise.promise();
 
     /**
      * Creates the listener for one incarnation of a node.
@@ -100,6 +104,16 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
     @Override
     public void scrubFoundDamage() {
         recordEvent("scrub found damage");
+    }
+
+    @Override
+    public void tableDamaged(String message) {
+        damage.tryComplete(message);
+    }
+
+    /** Completes when the running store has found its table damaged. */
+    Future<String> damage() {
+        return damage.future();
     }
 
     @Override

@@ -9,9 +9,12 @@ import io.kvorum.check.Violation.Promise;
 import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.status.VotingStatus;
 import io.kvorum.config.KvorumConfig;
+import io.kvorum.node.healing.HealingMark;
+import io.kvorum.node.healing.HealingWait;
 import io.kvorum.node.settings.NodeOptions;
 import io.kvorum.node.state.ConflictSetting;
 import io.kvorum.peer.Wire;
+import io.kvorum.port.Background;
 import io.kvorum.sim.runtime.SimBus;
 import io.kvorum.sim.runtime.SimClock;
 import io.kvorum.sim.runtime.SimLoop;
@@ -33,6 +36,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -93,6 +98,17 @@ public final class SimNode {
     private long lastPausedNanos = -1;
 
     private Throwable startFailure;
+
+    /** Whether the node may heal itself. */
+    private boolean heals;
+    /** Whether the next start is a healing. A crash forgets that, so the node must decide again. */
+    private boolean healsNext;
+    /** The unreadable rows of the tables that exist at a start; null if there are none. */
+    private Predicate<byte[]> badRows;
+
+    private Runnable onHealing;
+    private int healings;
+    private int refusals;
 
     SimNode(SimCluster cluster, String id, SimBuild build, KvorumConfig config, Random random) {
         this.cluster = cluster;
@@ -233,17 +249,109 @@ public final class SimNode {
                 disk,
                 listener);
         cluster.trace("start", id);
-        process.start(
-                        storageSettings(conflicts, salvageNext).with(engine),
-                        new SimTables(disk, random)
-                                .withFaults(fault -> storeThread != null
-                                        && extraDiskNanos > 0
-                                        && isUp()
-                                        && storeThread.tryInject(fault, cluster::reportViolation)),
-                        storeThread,
-                        tuning,
-                        cluster.settings().snapshotMillis())
+        startProcess(storageSettings(conflicts, salvageNext || healsNext).with(engine), storeThread);
+    }
+
+    private void startProcess(StorageSettings settings, SimStoreThread storeThread) {
+        SimLoop incarnation = loop;
+        SimTables tables = new SimTables(disk, random)
+                .withFaults(fault -> storeThread != null
+                        && extraDiskNanos > 0
+                        && isUp()
+                        && storeThread.tryInject(fault, cluster::reportViolation));
+        if (badRows != null) {
+            tables.withDamaged(badRows);
+        }
+        VoterListChecker voterLists = new VoterListChecker(this);
+        Supplier<Future<Void>> start = () -> process.start(
+                settings,
+                tables,
+                storeThread,
+                cluster.tuning(),
+                cluster.settings().snapshotMillis());
+        (heals ? startWithHealing(tables, start) : start.get())
+                .andThen(started -> {
+                    if (started.succeeded()) {
+                        voterLists.afterStart().ifPresent(cluster::reportViolation);
+                    }
+                })
                 .onComplete(up -> onStarted(), failure -> onStartFailed(incarnation, failure));
+    }
+
+    /** Does the work of a real node's {@code Supervisor}. A start that ends in a healing never completes. */
+    private Future<Void> startWithHealing(SimTables tables, Supplier<Future<Void>> start) {
+        boolean isHealing = healsNext;
+        healsNext = false;
+        HealingMark mark = new HealingMark(disk, tables);
+        HealingWait wait = process.enableHealing(tables);
+        wait.result().onSuccess(replicas -> restartToHeal());
+        Future<Void> begun = inBackground(() -> {
+            if (isHealing) {
+                mark.begin(clock.wallMillis());
+            }
+            return null;
+        });
+        return begun.compose(marked -> start.get())
+                .compose(up -> inBackground(mark::finish).mapEmpty(), refusal -> {
+                    if (!damaged || isHealing || salvageNext || !HealingWait.isDamage(refusal)) {
+                        return Future.failedFuture(refusal);
+                    }
+                    wait.afterFailure(refusal);
+                    return Future.future(ended -> wait.result().onFailure(ended::fail));
+                });
+    }
+
+    private <T> Future<T> inBackground(Background.Work<T> work) {
+        return Future.future(done -> loop.run(work, done::complete, done::fail));
+    }
+
+    private void restartToHeal() {
+        cluster.coverage().count(isUp() ? "healed while running" : "healed at a start");
+        healings++;
+        SimLoop incarnation = loop;
+        process.stop()
+                .onComplete(stopped -> incarnation.enqueue(() -> {
+                    kill();
+                    healsNext = true;
+                    start();
+                    onHealing.run();
+                }));
+    }
+
+    /**
+     * Lets the node heal itself from its next start on. The operator then salvages only after the node has given up.
+     *
+     * @param whenHealing runs whenever a healing begins
+     */
+    public void enableHealing(Runnable whenHealing) {
+        heals = true;
+        onHealing = whenHealing;
+    }
+
+    /** How often the node has decided to heal itself. */
+    public int healings() {
+        return healings;
+    }
+
+    /** How often the node has refused to start on corrupt files, and so needed the operator. */
+    public int refusals() {
+        return refusals;
+    }
+
+    /**
+     * Makes the matching rows unreadable until the next successful start, and lets a compaction notice that. Returns false
+     * if the node runs the memory engine.
+     */
+    public boolean damageRows(Predicate<byte[]> keys) {
+        if (latestStoreThread == null) {
+            return false;
+        }
+        process.table().damage(keys);
+        process.table().failCompaction();
+        badRows = keys;
+        damaged = true;
+        alwaysSalvages = true;
+        return true;
     }
 
     private void onStarted() {
@@ -254,6 +362,7 @@ public final class SimNode {
                     new Violation(Promise.DAMAGE_IS_REPORTED, id + " started as if its files were whole"));
         }
         // Recovery has read all files, so any corruption has now been reported and salvaged.
+        badRows = null;
         damaged = false;
         mustRefuseToStart = false;
         salvageNext = false;
@@ -333,6 +442,7 @@ public final class SimNode {
             return;
         }
         if (corrupt) {
+            refusals++;
             mustRefuseToStart = false;
             cluster.coverage().count("corruption reported");
             if (alwaysSalvages || random.nextBoolean()) {

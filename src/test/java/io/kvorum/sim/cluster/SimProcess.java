@@ -12,12 +12,14 @@ import io.kvorum.cluster.NodeHealth;
 import io.kvorum.cluster.Sickness;
 import io.kvorum.cluster.StartingState;
 import io.kvorum.cluster.Topology;
+import io.kvorum.cluster.status.HealingStatus;
 import io.kvorum.cluster.status.NodeStatus;
 import io.kvorum.cluster.status.VotingStatus;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.http.InternalCalls;
 import io.kvorum.http.health.HealthSource.Status;
 import io.kvorum.node.coordinator.CoordinatorService;
+import io.kvorum.node.healing.HealingWait;
 import io.kvorum.node.settings.NodeOptions;
 import io.kvorum.node.settings.NodeTimers;
 import io.kvorum.node.startup.Discovery;
@@ -49,6 +51,7 @@ import io.vertx.core.Promise;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -81,6 +84,8 @@ public final class SimProcess {
     private boolean reportsSickness;
     /** Whether responses to peers announce a shutdown. */
     private boolean isDraining;
+    /** Null unless the node heals itself. Its status then says nothing of damage, like that of an older release. */
+    private HealingWait healing;
     /** This and the following fields are null until startup reaches them. */
     private Executor storeThread;
 
@@ -229,7 +234,7 @@ public final class SimProcess {
         });
     }
 
-    /** Builds the part of the status that moves need. A real node takes it from its metrics, which are not simulated. */
+    /** Builds the part of the status that moves and healing need. A real node takes it from its metrics, which are not simulated. */
     private Future<NodeStatus> status() {
         return ports.bus()
                 .ask(new StorageMessages.GetStats(), REQUEST_GRACE_MILLIS)
@@ -243,7 +248,30 @@ public final class SimProcess {
                         null,
                         null,
                         null,
-                        voting()));
+                        voting()))
+                .map(basic -> healing == null
+                        ? basic
+                        : NodeStatuses.withHealing(
+                                basic,
+                                diagnosis().confirmed(),
+                                view.oldFiles(),
+                                view.layout().spec(),
+                                view.healing()));
+    }
+
+    /** Makes the process report damage, and wait for its turn to heal. Call this before {@link #start}. */
+    HealingWait enableHealing(SimTables ofDisk) {
+        healing = new HealingWait(
+                config,
+                address,
+                view,
+                new HealingWait.Ports(disk, ofDisk, loop, ports.wire(), loop, clock, Optional::empty));
+        listener.damage().onSuccess(message -> loop.enqueue(() -> healing.whileRunning(message)));
+        return healing;
+    }
+
+    public HealingStatus healingStatus() {
+        return view.healing();
     }
 
     private void snapshotEvery(long millis) {

@@ -1,0 +1,52 @@
+package io.kvorum.peer;
+
+import io.kvorum.cluster.Member;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.protocol.PeerCall;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.Map;
+
+/** Calls the client API of other members without an account, at the first one that serves. Used on the wire's loop. */
+public final class MemberApi {
+    private static final int OK = 200;
+
+    private final Wire wire;
+    private final List<Member> members;
+    private final long timeoutMillis;
+    /** The index of the member to call. It changes only when that member fails. */
+    private int current;
+
+    public MemberApi(Wire wire, List<Member> members, long timeoutMillis) {
+        this.wire = wire;
+        this.members = List.copyOf(members);
+        this.timeoutMillis = timeoutMillis;
+    }
+
+    /** Returns the response's body, or fails with a {@link KvorumException}. */
+    public Future<Buffer> call(String method, String path, Buffer jsonOrNull) {
+        return call(method, path, jsonOrNull, members.size());
+    }
+
+    private Future<Buffer> call(String method, String path, Buffer jsonOrNull, int attempts) {
+        int index = current;
+        Member member = members.get(index);
+        String type = jsonOrNull == null ? null : PeerCall.Route.JSON;
+        return wire.call(new Wire.Call(method, member.address(), path, Map.of(), type, jsonOrNull, timeoutMillis))
+                .compose(reply -> reply.status() == OK
+                        ? Future.succeededFuture(reply.body())
+                        : Future.<Buffer>failedFuture(PeerHttp.problem(reply)))
+                .recover(cause -> {
+                    KvorumException failure = PeerHttp.translateFailure("Node " + member.id(), cause);
+                    if (!PeerHttp.meansDown(cause)) {
+                        return Future.failedFuture(failure);
+                    }
+                    current = (index + 1) % members.size();
+                    return attempts > 1 && failure.code() != FailureCode.OUTCOME_UNKNOWN
+                            ? call(method, path, jsonOrNull, attempts - 1)
+                            : Future.failedFuture(failure);
+                });
+    }
+}

@@ -1,0 +1,175 @@
+package io.kvorum.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.kvorum.bus.Addresses;
+import io.kvorum.client.KvClient;
+import io.kvorum.storage.StorageException;
+import io.kvorum.testing.Futures;
+import io.kvorum.testing.Http;
+import io.kvorum.testing.LoggedLines;
+import io.vertx.core.Future;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.File;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Real nodes with damaged files, which no operator helps. */
+class HealingNodesTest extends NodesTest {
+    private static final String HEALED = "kvorum_storage_last_healed_timestamp_seconds";
+
+    private void damageSnapshot(String node) throws IOException {
+        Path snapshot = directory.resolve(node).resolve("snapshot.json");
+        Files.writeString(snapshot, Files.readString(snapshot).replace("sound", "wound"));
+    }
+
+    /** Writes enough that the middle of the table's file holds records, and restarts the node with a bit flipped there. */
+    private void fillAndDamageTable(String node) throws IOException {
+        Random random = new Random(1);
+        JsonArray items = new JsonArray();
+        for (int i = 0; i < 100; i++) {
+            items.add(JsonObject.of("key", "fill" + i, "value", new BigInteger(20_000, random).toString(32)));
+        }
+        assertThat(Http.post(nodes.url(node, "/kv?w=all"), items.encode()).body())
+                .doesNotContain("\"code\"");
+        nodes.stop(node);
+        try (Stream<Path> files = Files.list(directory.resolve(node).resolve("table-1"));
+                RandomAccessFile file = new RandomAccessFile(
+                        files.map(Path::toFile)
+                                .filter(one -> one.getName().endsWith(".sst"))
+                                .max(Comparator.comparingLong(File::length))
+                                .orElseThrow(),
+                        "rw")) {
+            file.seek(file.length() / 2);
+            int flipped = file.read() ^ 4;
+            file.seek(file.length() / 2);
+            file.write(flipped);
+        }
+        nodes.start(node);
+    }
+
+    private double metric(String node, String name) {
+        return Http.get(nodes.url(node, "/metrics"))
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private String warnings() {
+        return Http.get(nodes.url("node1", "/cluster/status"))
+                .json()
+                .getJsonArray("warnings")
+                .encode();
+    }
+
+    @Test
+    void a_start_heals_and_tells_the_operator() throws IOException {
+        Path secret = Files.writeString(directory.resolve("secret"), "0123456789abcdef".repeat(4));
+        nodes.with("access.clusterSecretFile=" + secret, "cluster.maxLevel=1").start(3);
+        assertThat(Http.put(kv("node1", "k?w=all"), "sound").status()).isEqualTo(200);
+        nodes.stop("node3");
+        damageSnapshot("node3");
+
+        try (LoggedLines lines = LoggedLines.of("io.kvorum.storage")) {
+            nodes.start("node3");
+            assertThat(lines.all())
+                    .filteredOn(line -> line.contains("is healing itself"))
+                    .singleElement()
+                    .asString()
+                    .contains("snapshot.json is corrupt", "node1 and node2");
+        }
+
+        await().atMost(PATIENCE)
+                .until(() -> Http.get(kv("node3", "k?r=all")).body().contains("sound"));
+        assertThat(metric("node3", HEALED)).isPositive();
+        assertThat(warnings()).contains("node3 found damaged files and healed itself");
+        assertThat(directory.resolve("node3")).isDirectoryContaining("glob:**snapshot.json.damaged-*");
+    }
+
+    @Test
+    void a_lone_node_salvages_only_if_the_setting_names_it_and_counts_its_loss() throws IOException {
+        nodes.with("storage.salvage=node2").start(1);
+        assertThat(Http.put(kv("node1", "k"), "sound").status()).isEqualTo(200);
+        nodes.stop("node1");
+        damageSnapshot("node1");
+        assertThatThrownBy(() -> nodes.start("node1")).isInstanceOf(StorageException.class);
+
+        nodes.with("storage.salvage=node1").start("node1");
+
+        assertThat(metric("node1", "kvorum_data_losses_total")).isEqualTo(1);
+        assertThat(metric("node1", HEALED)).isZero();
+    }
+
+    @Test
+    @Tag("long")
+    void a_lone_node_serves_on_a_damaged_table_until_the_setting_asks_for_a_salvage() throws IOException {
+        nodes.withLongTimeouts().with("storage.engine=disk").start(1);
+        fillAndDamageTable("node1");
+        nodes.fastForwardUntil(Duration.ofSeconds(30), () -> warnings().contains("because keys have fewer than 3"));
+        assertThat(metric("node1", "kvorum_storage_damaged")).isEqualTo(1);
+        nodes.stop("node1");
+
+        nodes.with("storage.engine=disk", "storage.salvage=node1").start("node1");
+
+        assertThat(directory.resolve("node1")).isDirectoryContaining("glob:**table-1.damaged-*");
+    }
+
+    @Test
+    @Tag("long")
+    void no_call_of_an_event_bus_client_fails_while_its_node_heals() throws IOException {
+        nodes.withLongTimeouts().with("storage.engine=disk").start(3);
+        fillAndDamageTable("node2");
+        KvClient client = KvClient.eventBus(nodes.vertx("node2"), "node2", PATIENCE);
+        Future<Message<JsonObject>> longPoll = nodes.vertx("node2")
+                .eventBus()
+                .request(
+                        new Addresses("node2").kv("get"),
+                        JsonObject.of("key", "awaited", "wait", "60s"),
+                        new DeliveryOptions().setSendTimeout(2 * PATIENCE.toMillis()));
+        IntStream.range(0, 100).forEach(i -> client.get("fill" + i));
+
+        AtomicLong rounds = new AtomicLong();
+        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(1)).until(() -> {
+            long round = rounds.incrementAndGet();
+            assertThat(Futures.await(client.add("counter", 1)).value()).isEqualTo(round);
+            Futures.await(client.put("round " + round, "v"));
+            assertThat(Futures.await(client.count("round "))).isEqualTo(round);
+            assertThat(Futures.await(client.get("fill" + round % 100)).found()).isTrue();
+            return hasHealed();
+        });
+
+        Futures.await(client.put("awaited", "now"));
+        assertThat(Futures.await(longPoll).body().getString("value")).isEqualTo("now");
+        assertThat(nodes.node("node2").failure().isComplete()).isFalse();
+        assertThat(IntStream.range(0, 100)).allMatch(i -> held("node2", "fill" + i) != null);
+    }
+
+    private boolean hasHealed() {
+        JsonObject node = Http.get(nodes.url("node1", "/cluster/status"))
+                .json()
+                .getJsonArray("nodes")
+                .getJsonObject(1);
+        return node.getString("state").equals("up")
+                && node.getJsonObject("healing").getLong("healedMs") > 0
+                && node.getJsonObject("voting").getString("state").equals("ready");
+    }
+}

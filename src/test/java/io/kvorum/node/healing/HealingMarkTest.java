@@ -1,0 +1,73 @@
+package io.kvorum.node.healing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.runtime.FileDisk;
+import io.kvorum.runtime.rocks.RocksTables;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class HealingMarkTest {
+    @TempDir
+    Path directory;
+
+    private FileDisk disk;
+
+    @BeforeEach
+    void open() throws IOException {
+        disk = FileDisk.open(directory);
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        disk.close();
+    }
+
+    private HealingMark start() {
+        return new HealingMark(disk, new RocksTables(directory, 0));
+    }
+
+    private List<Path> salvage(int stamp) throws IOException {
+        Path table = Files.createDirectory(directory.resolve("table-1.damaged-" + stamp));
+        Files.createFile(table.resolve("CURRENT"));
+        return List.of(table, Files.createFile(directory.resolve("snapshot.json.damaged-" + stamp)));
+    }
+
+    @Test
+    void a_healing_deletes_only_the_copies_of_the_one_before() throws IOException {
+        List<Path> kept = new ArrayList<>(salvage(1));
+        HealingMark first = start();
+        first.begin(2);
+        List<Path> own = salvage(2);
+        kept.add(Files.createFile(directory.resolve("set-aside-2.ndjson")));
+        first.finish();
+        kept.addAll(salvage(3));
+        assertThat(start().finish()).isEqualTo(2);
+        assertThat(own).allMatch(Files::exists);
+
+        start().begin(4);
+
+        assertThat(own).noneMatch(Files::exists);
+        assertThat(kept).allMatch(Files::exists);
+    }
+
+    @Test
+    void an_interrupted_healing_may_be_repeated_and_claims_no_copy_of_a_later_salvage() throws IOException {
+        start().begin(1);
+        assertThat(start().healedMillis()).isZero();
+        List<Path> manual = salvage(2);
+        start().finish();
+        assertThat(start().healedMillis()).isEqualTo(1);
+
+        start().begin(3);
+
+        assertThat(manual).allMatch(Files::exists);
+    }
+}
