@@ -1,6 +1,6 @@
 package io.kvorum.client.protocol;
 
-import io.kvorum.bus.JsonObjects;
+import io.kvorum.bus.DocumentMessage;
 import io.kvorum.client.KvClientException;
 import io.kvorum.client.RejectedException;
 import io.kvorum.failure.FailureCode;
@@ -9,7 +9,6 @@ import io.kvorum.request.RequestFields;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.function.Supplier;
 
@@ -34,8 +33,7 @@ public final class Requests {
     /** Returns the members of a JSON body that carry a value. */
     static JsonObject value(Value value) {
         if (value.isJson()) {
-            byte[] member = ("{\"value\":" + value.asText() + "}").getBytes(StandardCharsets.UTF_8);
-            return JsonObjects.readWithScale("The document", member);
+            return DocumentMessage.parse(value.bytes());
         }
         String text = value.contentType() == null ? value.asText() : null;
         return text != null
