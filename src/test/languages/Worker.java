@@ -8,12 +8,16 @@ import io.kvorum.api.Kvorum;
 import io.kvorum.api.KvorumBuilder;
 import io.kvorum.api.LockOptions;
 import io.kvorum.api.Mirror;
+import io.kvorum.api.OnceOptions;
 import java.io.BufferedReader;
+import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 
 /** The Java worker of scenario.py: {@code Worker.java ENDPOINTS DIRECTORY LEASE_SECONDS SLOWNESS [SECRETS]}. */
 final class Worker {
@@ -59,7 +63,8 @@ final class Worker {
         List<Thread> threads = List.of(
                 new Thread(() -> repeat(this::add, 50)),
                 new Thread(() -> repeat(this::lock, 500)),
-                new Thread(() -> repeat(this::put, 100)));
+                new Thread(() -> repeat(this::put, 100)),
+                new Thread(() -> repeat(this::pay, 10)));
         threads.forEach(Thread::start);
         lines.readLine();
         stopping = true;
@@ -107,6 +112,27 @@ final class Worker {
             begun = System.nanoTime();
         }
         report("release", begun, "");
+    }
+
+    private void pay() throws InterruptedException {
+        long tick = scaled(500, slowness).toMillis();
+        long now = System.currentTimeMillis();
+        long payment = now / tick + 1;
+        OnceOptions options = OnceOptions.DEFAULT.ttl(Duration.ofMinutes(5)).fingerprint("order " + payment);
+        Thread.sleep(payment * tick - now);
+        long begun = System.nanoTime();
+        String receipt = kv.once("payments/" + payment, String.class, () -> charge(payment), options);
+        report("once", begun, payment + " " + receipt);
+    }
+
+    private String charge(long payment) {
+        String receipt = "java-" + UUID.randomUUID();
+        try {
+            Files.writeString(directory.resolve("charges"), payment + " " + receipt + "\n", CREATE, APPEND);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+        return receipt;
     }
 
     private void put() throws InterruptedException {

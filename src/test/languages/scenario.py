@@ -1,4 +1,4 @@
-"""Java, Python and JavaScript share one counter, one lock and one mirror, while nodes restart, die, freeze and are cut off.
+"""Java, Python and JavaScript share a counter, a lock, a mirror and payments, while nodes restart, die, freeze and are cut off.
 
 .ci/languages runs this from the repository's root. Each worker sets only its client's timeout, and repeats these calls side by side.
 It pauses longest between locks, because waiters of different processes are served in no order.
@@ -6,6 +6,8 @@ It pauses longest between locks, because waiters of different processes are serv
   add                adds 1 to shared/counter
   lock, release      of the lock "shared". Under it, the worker creates and removes one directory, and appends its token to a file
   put, get, mirror   writes the next number to shared/LANGUAGE, reads it, and waits until its mirror of shared/ has it
+  once               pays payments/NUMBER. The clock's ticks give the numbers, so all workers send the same payment at the same moment.
+                     A charge appends "NUMBER RECEIPT" to a file. The keys expire, so that the nodes of a soak do not grow
 
 It prints "KIND MILLISECONDS RESULT" for each call, or "failed REASON". It also holds a lock of its own throughout, on a short lease.
 After a line on its standard input it ends its calls and prints "stopped". It answers each further line with "copy KEY=VALUE...".
@@ -36,7 +38,7 @@ from kvorum import AsyncKvorum
 
 HERE = Path(__file__).parent
 LOGS = Path("target/scenario")
-KINDS = ["add", "lock", "release", "put", "get", "mirror"]
+KINDS = ["add", "lock", "release", "put", "get", "mirror", "once"]
 LONGEST_CALL_MILLIS = 2000
 PATIENCE_SECONDS = 60
 USUAL_LOOP_SECONDS = 0.11
@@ -61,6 +63,8 @@ class Worker:
         self.language, self.process = language, process
         self.calls: Counter[str] = Counter()
         self.sums: list[int] = []
+        # Each payment's number and receipt.
+        self.receipts: set[tuple[str, ...]] = set()
         self.slowest = (0, "")
         self.stopped = False
         self.copy: dict[str, int] = {}
@@ -79,6 +83,8 @@ class Worker:
                 self.calls[kind] += 1
                 self.slowest = max(self.slowest, (int(words[0]), kind))
                 self.sums += [int(words[1])] if kind == "add" else []
+                if kind == "once":
+                    self.receipts.add(tuple(words[1:]))
         raise AssertionError(f"the {self.language} worker has ended")
 
     def ask(self) -> None:
@@ -147,6 +153,20 @@ async def judge(kv: AsyncKvorum, workers: list[Worker], work: Path) -> None:
     assert tokens == sorted(set(tokens)) and len(tokens) == sum(worker.calls["lock"] for worker in workers), "a token did not rise"
     await until(workers, has_copy)
     print(f"{len(sums)} adds counted exactly, {len(tokens)} turns under the lock, and three equal mirrors")
+    judge_payments(workers, work)
+
+
+def judge_payments(workers: list[Worker], work: Path) -> None:
+    charges = [tuple(line.split()) for line in (work / "charges").read_text().splitlines()]
+    repeated = [number for number, count in Counter(number for number, _ in charges).items() if count > 1]
+    assert not repeated, f"these payments were charged more than once: {repeated}"
+    receipts = [worker.receipts for worker in workers]
+    unmatched = set.union(*receipts) ^ set(charges)
+    assert not unmatched, f"these receipts and charges do not match: {unmatched}"
+    shared = set.intersection(*receipts)
+    assert shared, "no payment was sent by all workers"
+    runners = Counter(receipt.partition("-")[0] for _, receipt in shared)
+    print(f"{len(charges)} payments charged once each; all workers sent {len(shared)} of them, which were charged by {dict(runners)}")
 
 
 def loop_seconds() -> float:

@@ -1,6 +1,7 @@
 // The JavaScript worker of scenario.py: worker.mjs ENDPOINTS DIRECTORY LEASE_SECONDS SLOWNESS [SECRETS]
 
 import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
 import { appendFile, mkdir, rmdir } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
@@ -17,7 +18,7 @@ let [stopping, number] = [false, 0];
 async function timed(kind, call) {
   const begun = performance.now();
   const result = await call();
-  console.log(`${kind} ${Math.round(performance.now() - begun)} ${kind === 'add' ? result : ''}`);
+  console.log(`${kind} ${Math.round(performance.now() - begun)} ${kind === 'add' || kind === 'once' ? result : ''}`);
   return result;
 }
 
@@ -42,6 +43,19 @@ async function put() {
   });
 }
 
+async function pay() {
+  const [tick, now] = [scaled(500), Date.now()];
+  const payment = Math.floor(now / tick) + 1;
+  const charge = async () => {
+    const receipt = `javascript-${randomUUID()}`;
+    await appendFile(`${directory}/charges`, `${payment} ${receipt}\n`);
+    return receipt;
+  };
+  await setTimeout(payment * tick - now);
+  const options = { ttl: 300_000, fingerprint: `order ${payment}` };
+  await timed('once', async () => `${payment} ${await kv.once(`payments/${payment}`, charge, options)}`);
+}
+
 /** @param {() => Promise<unknown>} call @param {number} pause */
 async function repeat(call, pause) {
   try {
@@ -51,7 +65,7 @@ async function repeat(call, pause) {
   }
 }
 
-const loops = [repeat(add, 50), repeat(lock, 500), repeat(put, 100)];
+const loops = [repeat(add, 50), repeat(lock, 500), repeat(put, 100), repeat(pay, 10)];
 const lines = createInterface(process.stdin)[Symbol.asyncIterator]();
 await lines.next();
 stopping = true;

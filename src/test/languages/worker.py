@@ -4,6 +4,7 @@ import itertools
 import sys
 import threading
 import time
+import uuid
 from collections.abc import Callable
 from pathlib import Path
 
@@ -58,6 +59,21 @@ def put() -> None:
     report("mirror", begun)
 
 
+def pay() -> None:
+    def charge() -> str:
+        receipt = f"python-{uuid.uuid4()}"
+        with (directory / "charges").open("a") as charges:
+            print(payment, receipt, file=charges)
+        return receipt
+
+    tick, now = round(500 * slowness), time.time_ns() // 1_000_000
+    payment = now // tick + 1
+    time.sleep((payment * tick - now) / 1000)
+    begun = time.monotonic()
+    receipt = kv.once(f"payments/{payment}", charge, ttl=300, fingerprint=f"order {payment}")
+    report("once", begun, f"{payment} {receipt}")
+
+
 def repeat(call: Callable[[], None], pause: float) -> None:
     try:
         while not stopping.wait(pause * slowness):
@@ -67,7 +83,7 @@ def repeat(call: Callable[[], None], pause: float) -> None:
 
 
 with kv, kv.mirror("shared/") as mirror, kv.lock("python", lease=lease * slowness) as own:
-    threads = [threading.Thread(target=repeat, args=pace) for pace in ((add, 0.05), (lock, 0.5), (put, 0.1))]
+    threads = [threading.Thread(target=repeat, args=pace) for pace in ((add, 0.05), (lock, 0.5), (put, 0.1), (pay, 0.01))]
     for thread in threads:
         thread.start()
     sys.stdin.readline()
