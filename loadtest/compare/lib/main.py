@@ -29,6 +29,7 @@ import operations
 import own_clients
 import security
 import sessions
+import slow_fsync
 import stall
 import start
 import startup
@@ -37,7 +38,7 @@ import turns
 import vertx_client
 import ycsb
 import ycsb_rows
-from machine import Failure, Stage, describe
+from machine import Failure, Stage, describe, fdatasync_millis, percentile
 from report import Results, progress
 from subjects import ALL
 
@@ -178,6 +179,7 @@ def parser():
     add("--ops", type=ops, metavar="A,B", help=f"of own-clients (default: {','.join(own_clients.OPS)}) and of builds and members (default: PUT,GET)")
     add("--only", type=lambda text: text.split(","), metavar="A,B", help="rows of ycsb or operations, in which * matches any text (default: all)")
     add("--round-trip-ms", type=positive, metavar="N", help="delays all packets, also those of clients, as between zones; needs root (default: plain loopback)")
+    add("--fsync-ms", type=positive, metavar="N", help="adds this to every fsync, as on a cloud volume, and refuses io_uring; needs root (default: the disk as it is)")
     add("--profile", action="store_true", help="of ycsb: flight recordings of node1 and of the client for each row, in DIR/profiles of --out")
     add("--node-flags", type=shlex.split, metavar="TEXT", help="of ycsb and first-minute: further JVM flags of Kvorum's nodes, but not of a baseline's")
     add("--java-opts", type=shlex.split, metavar="TEXT", help="of each JVM (default: -Xmx1g; ycsb: -Xmx2g; growth: -Xmx4g; memory, start and first-calls: none)")
@@ -214,6 +216,7 @@ DEFAULTS = {
     "ops": list(own_clients.OPS),
     "only": ["*"],
     "round_trip_ms": None,
+    "fsync_ms": None,
     "node_flags": [],
     "java_opts": None,
     "out": ROOT / "target" / "compare",
@@ -252,6 +255,8 @@ def options_of(arguments):
         root.error(f"only ycsb and operations take --only, found {options.mode}")
     if options.round_trip_ms and (lacking := network.lacks()):
         root.error(f"--round-trip-ms needs {lacking}")
+    if options.fsync_ms and (lacking := slow_fsync.lacks()):
+        root.error(f"--fsync-ms needs {lacking}")
     check_rows(root, options)
     check_operations(root, options)
     if options.mode == "turns" and not {kind.name for kind in turns.PAIR} <= set(options.subjects):
@@ -343,6 +348,8 @@ def told(options):
 def run(options):
     stage = Stage(options.data)
     try:
+        options.measured_fsync_ms = percentile(fdatasync_millis(stage.root, seconds=0.5, in_place=True), 50)
+        print(f"The measured fsync takes {options.measured_fsync_ms:.2f} ms.", flush=True)
         for mode in [mode for mode in MODES if mode != "operations"] if options.mode == "all" else [options.mode]:
             started = {"mode": mode, "machine": describe(stage.root), "options": told(options), "versions": {}}
             context = Context(options, stage, Results(options.out, started))
@@ -374,6 +381,8 @@ def main():
             if options.round_trip_ms:
                 options.measured_round_trip_ms = stack.enter_context(network.delayed(options.round_trip_ms))
                 print(f"The measured round trip is {options.measured_round_trip_ms:.1f} ms.", flush=True)
+            if options.fsync_ms:
+                stack.enter_context(slow_fsync.delayed(options.fsync_ms))
             run(options)
     except Failure as failure:
         sys.exit(f"compare: {failure}")

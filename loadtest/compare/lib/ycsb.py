@@ -1,4 +1,4 @@
-"""YCSB A to F, real values and single callers: three nodes of Kvorum and of etcd, each by its own client."""
+"""YCSB A to F, real values, conditional writes and locks: three nodes of Kvorum and of etcd, each by its own client."""
 
 import contextlib
 import functools
@@ -39,7 +39,7 @@ def run(context: Any) -> None:
         for row in rows:
             settle_seconds = options.settle * (FIRST_ROW_SETTLES if row is rows[0] else 1)
             cells = in_turns(stores, row, settle_seconds, options)
-            results.append({"row": row.name, "figure": row.figure, "cells": cells})
+            results.append({"row": row.name, "figure": row.figure, "further_figures": row.further_figures, "cells": cells})
             context.save({"rows": results})
             show_row(results[-1])
             for subject, cell in zip(subjects, cells, strict=True):
@@ -75,7 +75,7 @@ def prepare(store: Loaded, rows: list[Row], options: Any) -> None:
 def in_turns(stores: list[Loaded], row: Row, settle_seconds: int, options: Any) -> list[dict[str, Any]]:
     """The stores also take turns in being the first."""
     cells = {store: cell_of(store, [] if options.quick else warm_up(store, row, settle_seconds, options)) for store in stores}
-    fsyncs = {store: store.store.fsyncs() for store in stores if row.workload == "put"}
+    fsyncs = {store: store.store.fsyncs() for store in stores if row.workload in ("put", "cas", "counter", "lock")}
     with profiled(stores, row.name, options):
         for number in range(options.rounds):
             first = number % len(stores)

@@ -4,6 +4,7 @@ import dataclasses
 import fnmatch
 
 CALLERS = 64
+FEW_CALLERS = 8
 # A table of YCSB has records of about this size. Larger values get so few keys that they take as much room.
 RECORD_BYTES = 1000
 FEWEST_KEYS = 8
@@ -18,14 +19,16 @@ class Row:
     # What the ratio compares: per_second, p50_ms or p99_ms.
     figure: str = "per_second"
     value_bytes: int = RECORD_BYTES
+    # Each gets a ratio of its own in the last table.
+    further_figures: tuple[str, ...] = ()
 
     def keys(self, most: int) -> int:
         return max(FEWEST_KEYS, min(most, most * RECORD_BYTES // self.value_bytes))
 
     def warm_ups(self) -> list["Row"]:
-        """One caller would need many minutes to make code hot, so many callers go first."""
+        """One caller would need many minutes to make code hot, so many callers go first. At a lock they would only wait."""
         many = dataclasses.replace(self, name=f"{self.name}-many", callers=CALLERS)
-        return [many, self] if self.callers == 1 else [self]
+        return [many, self] if self.callers == 1 and self.workload != "lock" else [self]
 
 
 def core(name: str, table: str, **properties: object) -> Row:
@@ -51,7 +54,12 @@ ROWS = (
     core("a-cas", "compared", readproportion=0.5, updateproportion=0.5, writeallfields="false"),
     *put_and_get("100b", "ASCII", 100),
     *put_and_get("single", "ASCII", 100, callers=1, figure="p50_ms"),
-    Row("cas-single", "cas", 1, figure="p50_ms"),
+    Row("cas-single", "cas", 1, {"writes": 4}, "p50_ms"),
+    Row("cas-8", "cas", FEW_CALLERS, {"writes": 4}),
+    Row("insert-8", "cas", FEW_CALLERS, {"writes": 1}),
+    Row("counter-8", "counter", FEW_CALLERS),
+    Row("lock-single", "lock", 1, {"hold_ms": 0, "rest_ms": 0}, "p50_ms"),
+    Row("lock-8", "lock", FEW_CALLERS, {"hold_ms": 2, "rest_ms": 20}, further_figures=("p99_ms",)),
     Row("watch-single", "watch", 1, figure="p50_ms"),
     steady("steady", large_rate=0),
     steady("steady-beside-1mb", large_rate=5),

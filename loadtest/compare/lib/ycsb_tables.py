@@ -44,16 +44,17 @@ def show_row(result: dict[str, Any]) -> None:
 def show_all(results: list[dict[str, Any]]) -> None:
     """A table for each store but the last, and its worst row."""
     *names, last = (cell["subject"] for cell in results[0]["cells"])
+    by_figure = [{**result, "figure": figure} for result in results for figure in (result["figure"], *result["further_figures"])]
     for i, name in enumerate(names):
         lines, medians = [], {}
-        for result in results:
+        for result in by_figure:
             ours, other = result["cells"][i], result["cells"][-1]
             figures = [median(cell["rounds"], result["figure"]) for cell in (ours, other)]
             ratio, *extremes = ratios(result, ours)
             doubts = [median(ours["rounds"], "compiling_percent"), failed(ours["rounds"]), failed(other["rounds"])]
             lines.append([result["row"], FIGURES[result["figure"]], *figures, ratio, *extremes, *doubts])
             if ratio is not None:
-                medians[result["row"]] = ratio
+                medians[result["row"]] = min(ratio, medians.get(result["row"], ratio))
         headers = ["row", "figure", name, last, "ratio", "lowest", "highest", "compiling %", "failed", "other's"]
         table(f"{name} beside {last}, each by its own client: a ratio above 1 favours {name}", headers, lines)
         if medians:

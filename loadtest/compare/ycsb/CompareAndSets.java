@@ -1,18 +1,19 @@
 import java.util.concurrent.atomic.AtomicLong;
 
-/** One caller's conditional writes, none of which should fail: it creates a key, replaces it three times, and goes on to a new one. */
+/** One caller's conditional writes, none of which should fail: it creates a key, may replace it, and goes on to a new one. */
 final class CompareAndSets implements Round.Call {
-    private static final int WRITES_PER_KEY = 4;
     private static final String TEXT = "x".repeat(100);
     private static final AtomicLong KEYS = new AtomicLong();
 
     private final StoreClient store;
+    private final int writesPerKey;
     private String key;
     private String version;
     private int writesLeft;
 
-    CompareAndSets(StoreClient store) {
+    CompareAndSets(StoreClient store, int writesPerKey) {
         this.store = store;
+        this.writesPerKey = writesPerKey;
     }
 
     @Override
@@ -20,7 +21,7 @@ final class CompareAndSets implements Round.Call {
         if (writesLeft == 0) {
             key = "conditional/" + KEYS.incrementAndGet();
             version = null;
-            writesLeft = WRITES_PER_KEY;
+            writesLeft = writesPerKey;
         }
         try {
             version = store.compareAndSet(key, version, TEXT);

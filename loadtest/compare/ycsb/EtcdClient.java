@@ -4,6 +4,7 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.KeyValue;
+import io.etcd.jetcd.Lock;
 import io.etcd.jetcd.Txn;
 import io.etcd.jetcd.kv.TxnResponse;
 import io.etcd.jetcd.op.Cmp;
@@ -21,8 +22,14 @@ import java.util.function.UnaryOperator;
 
 /** etcd through jetcd with all its defaults, which make reads linearizable. */
 public final class EtcdClient implements StoreClient {
+    /** Longer than any run, so the lease needs no renewal. */
+    private static final long LEASE_SECONDS = 86_400;
+
     private final Client client;
     private final KV kv;
+
+    /** The lease of all this client's locks; null before the first. */
+    private Long lease;
 
     private EtcdClient(String url) {
         this.client = Client.builder().endpoints(url).build();
@@ -97,6 +104,21 @@ public final class EtcdClient implements StoreClient {
     private Txn putIfUnchanged(String key, long revision, String text) {
         Cmp unchanged = new Cmp(utf8(key), Cmp.Op.EQUAL, CmpTarget.modRevision(revision));
         return kv.txn().If(unchanged).Then(Op.put(utf8(key), utf8(text), PutOption.DEFAULT));
+    }
+
+    @Override
+    public void increment(String key) {
+        update(key, number -> Long.toString(Long.parseLong(number) + 1));
+    }
+
+    @Override
+    public Runnable lock(String name) {
+        if (lease == null) {
+            lease = Round.await(client.getLeaseClient().grant(LEASE_SECONDS)).getID();
+        }
+        Lock locks = client.getLockClient();
+        ByteSequence ownerKey = Round.await(locks.lock(utf8(name), lease)).getKey();
+        return () -> Round.await(locks.unlock(ownerKey));
     }
 
     @Override

@@ -78,6 +78,16 @@ public final class KvorumClient implements StoreClient {
     }
 
     @Override
+    public void increment(String key) {
+        kv.add(key, 1);
+    }
+
+    @Override
+    public Runnable lock(String name) {
+        return kv.lock(name)::close;
+    }
+
+    @Override
     public AutoCloseable watch(String prefix, Consumer<String> listener) {
         return kv.watch(prefix, event -> event.entry().ifPresent(entry -> listener.accept(entry.text())));
     }

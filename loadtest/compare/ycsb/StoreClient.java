@@ -28,6 +28,12 @@ interface StoreClient {
      */
     String compareAndSet(String key, String version, String text);
 
+    /** Adds 1 to an existing number atomically. */
+    void increment(String key);
+
+    /** Waits for a lock, and returns what releases it. Only one thread of a client may use locks at a time. */
+    Runnable lock(String name);
+
     /** The listener gets each text that is written under the prefix after this has returned. */
     AutoCloseable watch(String prefix, Consumer<String> listener);
 }

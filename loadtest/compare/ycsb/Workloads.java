@@ -1,9 +1,11 @@
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Makes the workloads that lib/ycsb_rows.py describes, and writes the keys that they read. */
 final class Workloads {
@@ -21,6 +23,7 @@ final class Workloads {
         Round run(Round round) throws Exception;
     }
 
+    private final Supplier<StoreClient> connector;
     private final StoreClient store;
 
     /** Stands for another application: it watches, and writes the large values beside small ones. */
@@ -29,6 +32,7 @@ final class Workloads {
     private final Set<String> loaded = new HashSet<>();
 
     Workloads(Supplier<StoreClient> connector) {
+        this.connector = connector;
         this.store = connector.get();
         this.second = connector.get();
     }
@@ -40,7 +44,9 @@ final class Workloads {
             case "put" -> closedLoop(callers, values(arguments)::putAny);
             case "first-puts" -> closedLoop(callers, unwrittenValues(arguments)::putAny);
             case "get" -> closedLoop(callers, values(arguments)::getAny);
-            case "cas" -> round -> round.closedLoop(callers, () -> new CompareAndSets(store)).run();
+            case "cas" -> round -> round.closedLoop(callers, () -> new CompareAndSets(store, number(arguments, "writes"))).run();
+            case "counter" -> counter(callers, "counter/" + arguments.get("row"));
+            case "lock" -> lockCallers(callers, arguments)::run;
             case "watch" -> round -> watch(round, callers);
             case "steady" -> steady(callers, values(arguments), number(arguments, "rate"), number(arguments, "large_rate"));
             default -> throw new IllegalArgumentException("unknown workload: " + arguments);
@@ -49,6 +55,19 @@ final class Workloads {
 
     private static Workload closedLoop(int callers, Round.Call call) {
         return round -> round.closedLoop(callers, () -> call).run();
+    }
+
+    private Workload counter(int callers, String key) {
+        loadOnce(key, () -> new Round(Duration.ZERO).times(1, 1, () -> store.putJson(key, "0")));
+        return closedLoop(callers, () -> store.increment(key));
+    }
+
+    private LockCallers lockCallers(int callers, Map<String, String> arguments) {
+        return new LockCallers(
+                arguments.get("row"),
+                Stream.generate(connector).limit(callers).toList(),
+                Duration.ofMillis(number(arguments, "hold_ms")),
+                Duration.ofMillis(number(arguments, "rest_ms")));
     }
 
     /** The watch ends with the round, so that it costs other workloads nothing. */
