@@ -97,12 +97,24 @@ final class PrincipalIndex {
         if (principal.isEmpty() || usable.isPresent()) {
             return completedFuture(usable);
         }
-        IndexEntry entry =
-                new IndexEntry(principal.get(), ThreadLocalRandom.current().nextLong(), now, timeout);
+        IndexEntry entry = newEntry(principal.get(), timeout);
+        return keys.putId(key(entry), current.id(), insertOptions(entry)).thenApply(written -> Optional.of(entry));
+    }
+
+    /** An entry that has yet to be written. */
+    static IndexEntry newEntry(String principal, Duration timeout) {
+        return new IndexEntry(principal, ThreadLocalRandom.current().nextLong(), Instant.now(), timeout);
+    }
+
+    /** The write of a new entry, for a batch. */
+    Operation insert(IndexEntry entry, String id) {
+        return Operation.put(key(entry), keys.encodeId(key(entry), id), insertOptions(entry));
+    }
+
+    private static WriteOptions insertOptions(IndexEntry entry) {
         // A conditional write reaches a majority of the key's own replicas, whatever the default quorum is.
         WriteOptions absent = WriteOptions.DEFAULT.ifAbsent();
-        return keys.putId(key(entry), current.id(), entry.ttl().map(absent::ttl).orElse(absent))
-                .thenApply(written -> Optional.of(entry));
+        return entry.ttl().map(absent::ttl).orElse(absent);
     }
 
     /** Lets a replaced entry expire soon. If it were deleted, a search that is under way could miss both it and its successor. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kvorum.api.Entry;
 import io.kvorum.api.Operation;
+import io.kvorum.api.Outcome;
 import io.kvorum.api.ReadOptions;
 import io.kvorum.api.WriteOptions;
 import java.io.IOException;
@@ -95,8 +96,12 @@ final class SessionKeys {
     }
 
     CompletionStage<Entry> putId(String key, String id, WriteOptions options) {
+        return client.put(key, encodeId(key, id), options);
+    }
+
+    Object encodeId(String key, String id) {
         SessionCipher current = cipher;
-        return client.put(key, current.encrypts() ? current.encrypt(key, id.getBytes(UTF_8)) : id, options);
+        return current.encrypts() ? current.encrypt(key, id.getBytes(UTF_8)) : id;
     }
 
     private interface Decoder<T> {
@@ -121,18 +126,33 @@ final class SessionKeys {
         return write(id, data, WriteOptions.DEFAULT.ifAbsent());
     }
 
+    /** Sends another write in the same batch, so that both share their fsyncs. Fails if either fails. */
+    CompletionStage<Optional<StoredSession>> createBeside(Operation other, String id, SessionData data) {
+        String key = key(id);
+        Operation create =
+                Operation.put(key, cipher.encrypt(key, data.encode()), withTtl(WriteOptions.DEFAULT.ifAbsent(), data));
+        return client.batch(List.of(create, other))
+                .thenApply(outcomes -> outcomes.stream().map(Outcome::entry).toList())
+                .thenApply(entries -> entries.get(0).flatMap(entry -> written(id, data, entry)));
+    }
+
     CompletionStage<Optional<StoredSession>> replace(StoredSession before, SessionData data) {
         return write(before.id(), data, WriteOptions.DEFAULT.ifMatch(before.etag()));
     }
 
-    /** Empty when the session has expired before the node answered, which leaves it no ETag. */
     private CompletionStage<Optional<StoredSession>> write(String id, SessionData data, WriteOptions condition) {
-        WriteOptions options =
-                SessionData.ttl(data.timeout()).map(condition::ttl).orElse(condition);
         String key = key(id);
-        return client.put(key, cipher.encrypt(key, data.encode()), options)
-                .thenApply(written ->
-                        Optional.ofNullable(written.etag()).map(etag -> new StoredSession(id, etag, data, true)));
+        return client.put(key, cipher.encrypt(key, data.encode()), withTtl(condition, data))
+                .thenApply(entry -> written(id, data, entry));
+    }
+
+    private static WriteOptions withTtl(WriteOptions condition, SessionData data) {
+        return SessionData.ttl(data.timeout()).map(condition::ttl).orElse(condition);
+    }
+
+    /** Empty when the session has expired before the node answered, which leaves it no ETag. */
+    private static Optional<StoredSession> written(String id, SessionData data, Entry entry) {
+        return Optional.ofNullable(entry.etag()).map(etag -> new StoredSession(id, etag, data, true));
     }
 
     CompletionStage<Void> delete(StoredSession version) {

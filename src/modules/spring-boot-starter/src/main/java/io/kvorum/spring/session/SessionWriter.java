@@ -31,7 +31,17 @@ final class SessionWriter {
     /** For an id that nobody else knows yet. The empty session has no trailer, so the event of its creation waits for the attributes. */
     private CompletionStage<Optional<StoredSession>> overwrite(
             String id, SessionData data, Optional<String> principal, boolean again) {
-        return ifPresent(createOrRead(id, data.timesOnly(), again), current -> replace(current, data, principal));
+        // A search deletes an entry without a TTL if its session is missing, so such an entry must follow the session.
+        if (again || principal.isEmpty() || SessionData.ttl(data.timeout()).isEmpty()) {
+            return ifPresent(createOrRead(id, data.timesOnly(), again), current -> replace(current, data, principal));
+        }
+        IndexEntry entry = PrincipalIndex.newEntry(principal.get(), data.timeout());
+        CompletionStage<Optional<StoredSession>> empty = keys.createBeside(index.insert(entry, id), id, data.timesOnly());
+        // A proxy may refuse batches and still let single writes pass.
+        return empty.handle((created, failure) -> failure != null && !StepRetries.isOutage(SessionClient.unwrap(failure)))
+                .thenCompose(isRefused -> isRefused
+                        ? overwrite(id, data, principal, true)
+                        : ifPresent(empty, current -> replaceIndexed(current, data, Optional.of(entry))));
     }
 
     private CompletionStage<Optional<StoredSession>> createOrRead(String id, SessionData empty, boolean again) {
@@ -57,21 +67,24 @@ final class SessionWriter {
 
     private CompletionStage<Optional<StoredSession>> replace(
             StoredSession current, SessionData next, Optional<String> principal) {
+        return index.cover(current, principal, next.timeout()).thenCompose(entry -> replaceIndexed(current, next, entry));
+    }
+
+    /** The entry, if there is one, must be in the index already. */
+    private CompletionStage<Optional<StoredSession>> replaceIndexed(
+            StoredSession current, SessionData next, Optional<IndexEntry> entry) {
         Optional<IndexEntry> before = current.data().indexEntry();
-        return index.cover(current, principal, next.timeout()).thenCompose(entry -> {
-            SessionData.Trailer trailer = new SessionData.Trailer(current.id(), next.wasCreatedAs(current.id()), entry);
-            CompletionStage<Optional<StoredSession>> write = keys.replace(current, next.with(trailer));
-            if (entry.equals(before)) {
-                return write;
-            }
-            return write.exceptionallyCompose(
-                            failure -> SessionClient.unwrap(failure) instanceof ConditionFailedException
-                                    ? index.remove(entry).thenCompose(removed -> write)
-                                    : write)
-                    .thenCompose(written -> before.isEmpty()
-                            ? write
-                            : index.expireSoon(current.id(), before.get()).thenCompose(done -> write));
-        });
+        SessionData.Trailer trailer = new SessionData.Trailer(current.id(), next.wasCreatedAs(current.id()), entry);
+        CompletionStage<Optional<StoredSession>> write = keys.replace(current, next.with(trailer));
+        if (entry.equals(before)) {
+            return write;
+        }
+        return write.exceptionallyCompose(failure -> SessionClient.unwrap(failure) instanceof ConditionFailedException
+                        ? index.remove(entry).thenCompose(removed -> write)
+                        : write)
+                .thenCompose(written -> before.isEmpty()
+                        ? write
+                        : index.expireSoon(current.id(), before.get()).thenCompose(done -> write));
     }
 
     /** Nobody else knows the new id before this ends, so its copy can be made anew until the old id is deleted unchanged. */

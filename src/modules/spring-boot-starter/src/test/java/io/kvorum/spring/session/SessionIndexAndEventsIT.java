@@ -6,6 +6,9 @@ import static org.springframework.session.FindByIndexNameSessionRepository.PRINC
 
 import io.kvorum.api.Entry;
 import io.kvorum.api.Kvorum;
+import io.kvorum.api.Operation;
+import io.kvorum.api.UnknownOutcomeException;
+import io.kvorum.api.WriteOptions;
 import io.kvorum.embedded.KvorumNode;
 import io.kvorum.spring.Clients;
 import java.time.Duration;
@@ -16,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -107,6 +111,59 @@ class SessionIndexAndEventsIT {
 
         assertThat(index())
                 .allMatch(entry -> expiry(entry).isBefore(Instant.now().plusSeconds(61)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1800, getEntry batch put put delete", "-1, getEntry put put put put delete"})
+    void login_writes_its_index_entry_beside_the_empty_session_unless_a_search_could_delete_it(
+            int timeoutSeconds, String expected) {
+        sessions.setDefaultMaxInactiveInterval(Duration.ofSeconds(timeoutSeconds));
+        List<String> calls = new ArrayList<>();
+        String id = logInWithNewId(Clients.intercepted(kv, (method, call) -> {
+            calls.add(method);
+            return call.get();
+        }));
+
+        assertThat(String.join(" ", calls)).isEqualTo(expected);
+        assertThat(sessions.findByPrincipalName("ada")).containsOnlyKeys(id);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"applied", "late", "refused", "indexRefused"})
+    void login_whose_batch_fails_is_indexed_and_stays_ended_after_its_logout(String fate) {
+        List<Supplier<Object>> late = new ArrayList<>();
+        Operation refused = Operation.put(namespace, "x", WriteOptions.DEFAULT.ifPresent());
+        String id = logInWithNewId(Clients.intercepted(kv, (method, call) -> {
+            if (!method.equals("batch")) {
+                return call.get();
+            }
+            if (fate.equals("refused")) {
+                return kv.batch(List.of(refused, refused));
+            }
+            if (fate.equals("indexRefused")) {
+                Object created = ((List<?>) call.get()).get(0);
+                index().forEach(entry -> kv.delete(entry.key()));
+                return List.of(created, kv.batch(List.of(refused)).get(0));
+            }
+            Object unused = fate.equals("late") ? late.add(call) : call.get();
+            throw new UnknownOutcomeException("The node died");
+        }));
+        assertThat(sessions.findByPrincipalName("ada")).containsOnlyKeys(id);
+
+        sessions.deleteById(id);
+        late.forEach(Supplier::get);
+        assertThat(sessions.findByPrincipalName("ada")).isEmpty();
+        assertThat(sessions.findById(id))
+                .matches(found -> found == null || found.getAttributeNames().isEmpty());
+    }
+
+    private String logInWithNewId(Kvorum client) {
+        KvorumSession session = sessions.createSession();
+        sessions.save(session);
+        session.changeSessionId();
+        session.setAttribute(PRINCIPAL_NAME_INDEX_NAME, "ada");
+        repository(client).save(session);
+        return session.getId();
     }
 
     private void assertIndexedIfLoggedIn(String id) {
