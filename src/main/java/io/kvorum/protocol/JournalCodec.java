@@ -95,7 +95,14 @@ final class JournalCodec {
     private static JsonObject json(Notice notice) {
         JsonObject json = JsonObject.of("key", notice.key(), "fingerprint", notice.fingerprint());
         RecordDigest digest = notice.digest();
-        return digest == null ? json : json.put("digest", JsonObject.of("high", digest.high(), "low", digest.low()));
+        if (digest == null) {
+            return json;
+        }
+        JsonObject bits = JsonObject.of("high", digest.high(), "low", digest.low());
+        // Builds up to 0.8.0 take any "digest" for that of a plain record, and would show it without the rules of Paxos.
+        return notice.isReserved()
+                ? json.put("vote", bits.put("voterList", notice.voterList()))
+                : json.put("digest", bits);
     }
 
     private static JsonObject json(KeyFilter filter) {
@@ -179,11 +186,14 @@ final class JournalCodec {
 
     private static List<Notice> notices(JsonObject json) {
         return list(json, "notices", JsonObject.class, notice -> {
-            JsonObject digest = optional(notice, "digest", JsonObject.class);
+            JsonObject vote = optional(notice, "vote", JsonObject.class);
+            JsonObject digest = vote == null ? optional(notice, "digest", JsonObject.class) : vote;
             return new Notice(
                     field(notice, "key", String.class),
                     number(notice, "fingerprint"),
-                    digest == null ? null : new RecordDigest(number(digest, "high"), number(digest, "low")));
+                    digest == null ? null : new RecordDigest(number(digest, "high"), number(digest, "low")),
+                    vote != null,
+                    vote == null ? null : field(vote, "voterList", String.class));
         });
     }
 

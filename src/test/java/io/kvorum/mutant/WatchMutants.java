@@ -13,6 +13,7 @@ final class WatchMutants {
     private static final String FOLLOWER = "replication/watch/Follower.java";
     private static final String RESUMPTION = "replication/watch/Resumption.java";
     private static final String SCHEDULES = "sim.watch.WatchSchedulesTest#";
+    private static final String RESERVED = "sim.watch.ReservedKeySchedulesTest#";
     private static final String EVENTS = "sim.watch.WatchEventsTest#";
     private static final String SCOPE = "replication/watch/WatchScope.java";
     private static final String KEY_MEMBERS = "filter.exact() ? layout.replicas(filter.prefix()) : layout.nodes()";
@@ -99,10 +100,28 @@ final class WatchMutants {
                             SCHEDULES + "notice_from_a_member_that_missed_the_last_mark_still_requires_a_read",
                             "a member must be polled but miss a mark"),
             Mutant.of("local-read-of-reserved-key", "A view takes copies of a reserved record for votes.")
-                    .in(MEMBER, " && !held.isReserved()", "")
+                    .in(MEMBER, "held.isReserved()", "false")
                     .caughtByTest(
-                            SCHEDULES + "conditional_write_is_read_linearizably_although_all_replicas_announce_it",
+                            RESERVED + "copies_at_replicas_without_a_vote_are_not_delivered",
+                            "the voters must lag behind the members"),
+            Mutant.of("local-read-of-unchosen-write", "A view takes its own node's vote for that of a majority.")
+                    .in(
+                            DIRTY,
+                            "own.equals(announcedBy(node))",
+                            "own.equals(announcedBy(node)) || dirtyFor.get(context.settings().self()).voterList() != null")
+                    .caughtByTest(
+                            "sim.WatchSimulationTest#events_are_monotonic_synced_is_accurate_and_mirrors_converge",
                             NEEDS_FOLLOWER),
+            Mutant.of("local-read-below-promise", "A view shows a reserved record that is older than its promise.")
+                    .in(DIRTY, "state.promised().compareTo(state.maxTimestamp()) > 0", "false")
+                    .caughtByTest(
+                            RESERVED + "copies_below_a_promise_are_not_delivered_without_a_round",
+                            "a transfer must cross a round"),
+            Mutant.of("local-read-expires-reserved-key", "A view reports a reserved key's expiry without a round.")
+                    .in(DIRTY, "ReservedKeys.holdsExpiredValue(state, nowMillis)", "false")
+                    .caughtByTest(
+                            RESERVED + "value_that_arrives_expired_is_not_reported_gone_without_a_round",
+                            "the value must end before its notices arrive"),
             Mutant.of("reads-of-a-key-overlap", "A view begins a read of a key while another one runs.")
                     .in(DIRTY, "if (isRunning() || isQueued) {", "if (isQueued) {")
                     .caughtByTest(

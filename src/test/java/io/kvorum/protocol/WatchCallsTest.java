@@ -90,6 +90,16 @@ class WatchCallsTest {
     }
 
     @Test
+    void digest_of_a_reserved_record_is_hidden_from_older_builds() throws MalformedRecordException {
+        Notice vote = new Notice("k", 1, new RecordDigest(2, -3), true, "1.a");
+        Reply reply = new Reply(7, null, new Swept(List.of(vote), 3, null));
+        String sent = JournalCodec.json(reply).encode();
+
+        assertThat(sent).doesNotContain("digest");
+        assertThat(swept(sent)).isEqualTo(reply);
+    }
+
+    @Test
     void damaged_answers_are_malformed() {
         for (String body : List.of(
                 "",

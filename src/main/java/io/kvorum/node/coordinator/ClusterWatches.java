@@ -10,6 +10,8 @@ import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.members.Members;
+import io.kvorum.replication.paxos.voters.VoteGate;
+import io.kvorum.replication.watch.JournalMessages.Polled;
 import io.kvorum.replication.watch.JournalMessages.Reply;
 import io.kvorum.replication.watch.JournalMessages.Request;
 import io.kvorum.replication.watch.WatchPorts;
@@ -19,6 +21,7 @@ import io.kvorum.version.Level;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * The adapter that connects {@link Watches} to the cluster, and handles the bus messages about watches. Used on the
@@ -35,6 +38,7 @@ final class ClusterWatches implements WatchPorts {
     record Host(
             Members members,
             Coordinator coordinator,
+            VoteGate voters,
             OwnStorage storage,
             PeerReplicas peers,
             Supplier<Layout> layout) {}
@@ -79,7 +83,17 @@ final class ClusterWatches implements WatchPorts {
     }
 
     private Future<Reply> ownJournal(Request request, long deadlineNanos) {
-        return host.storage().askJournal(request, journalBytes, deadlineNanos);
+        UnaryOperator<String> voterLists = host.voters().listsFromNow();
+        return host.storage()
+                .askJournal(request, journalBytes, deadlineNanos)
+                .map(reply -> reply.answer() instanceof Polled polled
+                        ? new Reply(reply.journal(), reply.held(), polled.withVoterLists(voterLists))
+                        : reply);
+    }
+
+    @Override
+    public String voterList(String key) {
+        return host.voters().listsFromNow().apply(key);
     }
 
     @Override

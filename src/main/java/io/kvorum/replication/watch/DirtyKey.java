@@ -8,6 +8,7 @@ import io.kvorum.request.ReadAnswer;
 import io.kvorum.storage.journal.Fingerprint;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordDigest;
+import io.kvorum.version.ReservedKeys;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
@@ -29,7 +30,8 @@ import java.util.function.Predicate;
  * matches the view, or its response to the read adds nothing to the result.
  *
  * <p>A read is <em>local</em> if a quorum's notices carry the digest of this node's own record. Those replicas have
- * then already supplied all that a read would ask of them, and need no repair.
+ * then already supplied all that a read would ask of them, and need no repair. For a reserved key they must also
+ * name this node's voter list. They are then a majority's votes on a Paxos read, and prove that the record was chosen.
  */
 final class DirtyKey {
     private static final long FIRST_PAUSE_MILLIS = 20;
@@ -39,6 +41,11 @@ final class DirtyKey {
      * with the write's copies.
      */
     private static final long NOTICES_MILLIS = 5;
+    /**
+     * The same wait while too few replicas have announced a reserved key's write. Its round is probably still running,
+     * and a linearizable read would queue behind that round or compete with it.
+     */
+    private static final long ROUND_MILLIS = 50;
 
     private final View view;
     private final ViewKey held;
@@ -63,7 +70,7 @@ final class DirtyKey {
     private int idleReads;
 
     /** A replica's notice, with the {@link View#step} at which it arrived. */
-    private record Heard(long fingerprint, RecordDigest digest, long position, long at) {}
+    private record Heard(long fingerprint, RecordDigest digest, String voterList, long position, long at) {}
 
     /** A request for a read, with the {@link View#step} at which it was made. */
     private record Demand(long at, Promise<Boolean> expired) {}
@@ -98,7 +105,7 @@ final class DirtyKey {
         if (before != null && position < before.position()) {
             return;
         }
-        dirtyFor.put(node, new Heard(fingerprint, notice.digest(), position, view.step()));
+        dirtyFor.put(node, new Heard(fingerprint, notice.digest(), notice.voterList(), position, view.step()));
         if (before == null || before.fingerprint() != fingerprint) {
             idleReads = 0;
         }
@@ -170,7 +177,12 @@ final class DirtyKey {
         }
         boolean mayYetAgree = notices.stream().allMatch(heard -> heard.digest() != null)
                 && quorum.replicas().stream().anyMatch(node -> dirtyFor.get(node) == null);
-        return mayYetAgree ? NOTICES_MILLIS : 0;
+        if (!mayYetAgree) {
+            return 0;
+        }
+        boolean awaitsRound = notices.stream().allMatch(heard -> heard.voterList() != null)
+                && !quorum.isReachedBy(node -> dirtyFor.get(node) != null);
+        return awaitsRound ? ROUND_MILLIS : NOTICES_MILLIS;
     }
 
     /**
@@ -189,7 +201,20 @@ final class DirtyKey {
 
     private RecordDigest announcedBy(String node) {
         Heard heard = dirtyFor.get(node);
-        return heard == null ? null : heard.digest();
+        return heard == null || isOfOtherVoterList(heard) ? null : heard.digest();
+    }
+
+    private boolean isOfOtherVoterList(Heard heard) {
+        return heard.voterList() != null
+                && !heard.voterList().equals(context.cluster().voterList(held.key));
+    }
+
+    /**
+     * Whether a Paxos read would write this state back although a majority holds it. A later promise may belong to a
+     * round that has not seen the state, and a node with a slower clock could revive an expired value.
+     */
+    private static boolean needsRound(Versioned state, long nowMillis) {
+        return state.promised().compareTo(state.maxTimestamp()) > 0 || ReservedKeys.holdsExpiredValue(state, nowMillis);
     }
 
     /**
@@ -281,14 +306,18 @@ final class DirtyKey {
                 if (own.digest() == null || !own.digest().equals(locallyReadable())) {
                     return fromQuorum();
                 }
+                Versioned state = own.record().versioned();
+                long now = context.clock().wallMillis();
+                if (needsRound(state, now)) {
+                    return fromQuorum();
+                }
                 wasLocal = true;
                 silent.clear();
-                Versioned state = own.record().versioned();
                 early.put(context.settings().self(), state);
                 // As in a quorum read, the merge resolves siblings that were written under another conflict policy.
                 return Future.succeededFuture(Versioned.empty()
                         .merge(state, context.settings().policy())
-                        .shownAt(context.clock().wallMillis()));
+                        .shownAt(now));
             });
         }
 

@@ -5,6 +5,7 @@ import io.kvorum.storage.journal.KeyFilter;
 import io.kvorum.version.RecordDigest;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 
 /** The messages between a node that serves watches and a member's journal. */
 public final class JournalMessages {
@@ -35,8 +36,12 @@ public final class JournalMessages {
      *
      * @param digest the digest of the member's durable record. Null if only a quorum read can tell what to show, and
      *     from builds before 0.5.0
+     * @param isReserved whether the digest is that of a reserved record. It then counts only with a voter list, because
+     *     a mere copy of such a record is no Paxos vote
+     * @param voterList the list under which the member had a vote on the reserved key while it read the record. Null
+     *     if it had none, and for plain keys
      */
-    public record Notice(String key, long fingerprint, RecordDigest digest) {
+    public record Notice(String key, long fingerprint, RecordDigest digest, boolean isReserved, String voterList) {
         public Notice {
             Objects.requireNonNull(key, "key");
         }
@@ -44,6 +49,17 @@ public final class JournalMessages {
         /** Creates a notice without a digest. */
         public Notice(String key, long fingerprint) {
             this(key, fingerprint, null);
+        }
+
+        /** Creates a notice of a plain key. */
+        public Notice(String key, long fingerprint, RecordDigest digest) {
+            this(key, fingerprint, digest, false, null);
+        }
+
+        private Notice asVoteUnder(String listOrNull) {
+            return listOrNull == null
+                    ? new Notice(key, fingerprint)
+                    : new Notice(key, fingerprint, digest, true, listOrNull);
         }
     }
 
@@ -93,6 +109,14 @@ public final class JournalMessages {
     public record Polled(List<Notice> notices, long position, long next, long droppedUpTo) implements Answer {
         public Polled {
             notices = List.copyOf(notices);
+        }
+
+        /** Gives each notice of a reserved key its voter list, or drops its digest if the function returns null. */
+        public Polled withVoterLists(UnaryOperator<String> listOfKey) {
+            List<Notice> votes = notices.stream()
+                    .map(notice -> notice.isReserved() ? notice.asVoteUnder(listOfKey.apply(notice.key())) : notice)
+                    .toList();
+            return new Polled(votes, position, next, droppedUpTo);
         }
     }
 

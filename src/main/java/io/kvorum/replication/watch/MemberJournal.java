@@ -25,7 +25,6 @@ import io.kvorum.storage.table.ListedKey;
 import io.kvorum.storage.table.ListedPage;
 import io.kvorum.storage.table.StoredRecord;
 import io.kvorum.version.Record;
-import io.kvorum.version.RecordDigest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -66,7 +65,7 @@ public final class MemberJournal {
     }
 
     /**
-     * Responds to a request, leaving {@link Reply#held} unset.
+     * Responds to a request, leaving {@link Reply#held} and {@link Notice#voterList} unset.
      *
      * @param ofGeneration see {@link io.kvorum.replication.transfer.ReadGate.Held}. A later generation starts a new
      *     journal
@@ -154,13 +153,13 @@ public final class MemberJournal {
         long digestedBytes = 0;
         for (String key : page.keys()) {
             StoredRecord held = digestedBytes < PAGE_BYTES ? engine.find(key) : null;
-            RecordDigest digest = null;
-            // Copies of a reserved record are not Paxos votes, so only a linearizable read may show such a record.
-            if (held != null && held.length() <= Record.SMALL_BYTES && !held.isReserved()) {
+            long fingerprint = engine.store().fingerprint(key, BEFORE_ALL_ENDS);
+            if (held != null && held.length() <= Record.SMALL_BYTES) {
                 digestedBytes += held.length();
-                digest = held.digest();
+                notices.add(new Notice(key, fingerprint, held.digest(), held.isReserved(), null));
+            } else {
+                notices.add(new Notice(key, fingerprint));
             }
-            notices.add(new Notice(key, engine.store().fingerprint(key, BEFORE_ALL_ENDS), digest));
         }
         return new Polled(notices, journal.position(), page.next(), page.droppedUpTo());
     }

@@ -13,6 +13,9 @@ public interface WatchPorts {
     /** The current layout. */
     Layout layout();
 
+    /** The voter list under which this node may vote on the key; null if there is none, and during a move. */
+    String voterList(String key);
+
     /** Sends a request to a member's journal, which may be this node's own. */
     Future<Reply> ask(String node, Request request, long timeoutMillis);
 

@@ -29,6 +29,7 @@ import java.util.TreeSet;
  *
  * <ul>
  *   <li>Every value comes from a write that was not refused.
+ *   <li>A conditional write's value has reached the disks of a majority, without which it cannot have been chosen.
  *   <li>Events never go back to an older value.
  *   <li>At each {@code synced}, the mirror reflects all writes acknowledged before the event's mark began.
  *   <li>Once the cluster is quiescent, the mirror equals the replicas.
@@ -41,6 +42,8 @@ public final class MirrorChecker {
     private static final long MILLI = 1_000_000;
     /** A mark takes at most 10 seconds, and is reported for less than 5 seconds after that. */
     private static final long MAX_MARK_AGE_NANOS = 15_000 * MILLI;
+    /** No write is purged at this age, so the disks still tell which replicas have accepted it. */
+    private static final long UNPURGED_NANOS = 1_000 * MILLI;
 
     private final SimCluster cluster;
     private final WatchedWrites writes;
@@ -127,6 +130,10 @@ public final class MirrorChecker {
     private void checkValue(String key, ListedValue value, KeyHistory history) {
         Write write = writes.of(key).get(value.bytes() - 1);
         check(!write.refused, Promise.NO_REFUSED_WRITE_APPEARS, "is shown " + write + " of " + key);
+        check(
+                !write.spec.conditional() || mayBeChosen(key, write, value),
+                Promise.LINEARIZABLE,
+                "is shown " + write + " of " + key + ", which no majority has accepted");
         Long removedNanos = history.removedAtNanos.remove(write.number);
         // A forwarding node that retries a plain write may apply it twice. That is a new version, not a regression.
         HybridTimestamp previousTimestamp = history.timestamps.put(write.number, value.timestamp());
@@ -156,6 +163,19 @@ public final class MirrorChecker {
                     "is shown " + write + " of " + key + " after write " + history.latest.bytes());
         }
         history.latest = value;
+    }
+
+    /** A node that is down or holds a later write may have accepted the value. */
+    private boolean mayBeChosen(String key, Write write, ListedValue value) {
+        if (cluster.lastLossNanos() >= write.startNanos || cluster.time().nowNanos() - write.startNanos > UNPURGED_NANOS) {
+            return true;
+        }
+        long holders = cluster.nodes().stream()
+                .filter(node -> node.isUp()
+                        ? node.storedState(key).maxTimestamp().compareTo(value.timestamp()) >= 0
+                        : node.wasStarted())
+                .count();
+        return holders >= cluster.settings().spec().majority();
     }
 
     /** After a clock is set back, reads may return an expired value again, and so may watches. */

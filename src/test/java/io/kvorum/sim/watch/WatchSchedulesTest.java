@@ -200,18 +200,6 @@ class WatchSchedulesTest {
     }
 
     @Test
-    void conditional_write_is_read_linearizably_although_all_replicas_announce_it() {
-        WatchScript script = new WatchScript();
-        SimFollower follower = script.follow(1);
-        script.hold("1>. fetch");
-        script.write(2, KEY, PUT.conditionally());
-        assertThat(script.changes(follower, 50)).isEmpty();
-
-        script.release();
-        assertThat(script.changes(follower, 0)).containsExactly("put a/key=1");
-    }
-
-    @Test
     void read_that_excludes_the_announcing_replica_is_retried() {
         WatchScript script = new WatchScript();
         SimFollower follower = script.follow(1);

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Tells Paxos rounds which nodes vote on a key, based on the state that {@link VoterMonitor} has on disk. It is
@@ -163,6 +164,19 @@ public final class VoteGate {
             return Optional.of(watch.refuse("cannot yet serve conditional writes or linearizable reads for this key"));
         }
         return readGate.refusal(key);
+    }
+
+    /**
+     * Returns a function that names the list under which this node may vote on a key, both now and when the function is
+     * called. A record that was read in between is as good as this node's vote on a Paxos read. The function returns
+     * null if there is no such list, and during a move, when one majority is not enough.
+     */
+    public UnaryOperator<String> listsFromNow() {
+        View before = view();
+        if (before == null || before.members().isMoving()) {
+            return key -> null;
+        }
+        return key -> before.hasVote(key) && refusal(before.list(), key).isEmpty() ? before.list() : null;
     }
 
     /** Wraps a response so that its failure names the remedy if the key's voters are lost. */
