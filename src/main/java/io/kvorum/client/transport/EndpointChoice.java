@@ -22,18 +22,18 @@ public final class EndpointChoice {
     private final KvClientOptions options;
     private final Endpoints endpoints;
     private final MemberDiscovery discovery;
-    private final ReadRuns readRuns;
+    private final ReplicaRuns runs;
 
     /** Whether calls may go to another endpoint than the first. */
     private final boolean spreads;
 
     private final boolean routesKeys;
 
-    EndpointChoice(KvClientOptions options, Endpoints endpoints, MemberDiscovery discovery, ReadRuns readRuns) {
+    EndpointChoice(KvClientOptions options, Endpoints endpoints, MemberDiscovery discovery, ReplicaRuns runs) {
         this.options = options;
         this.endpoints = endpoints;
         this.discovery = discovery;
-        this.readRuns = readRuns;
+        this.runs = runs;
         this.spreads = options.discover()
                 || (options.routeByKey() && endpoints.configured().size() > 1);
         this.routesKeys = spreads && options.routeByKey();
@@ -99,17 +99,17 @@ public final class EndpointChoice {
 
     /**
      * For a call that fits into a batch. With one connection, calls take effect in the order in which they were made, so
-     * a read must then stay behind the writes to its key instead of joining a {@linkplain ReadRuns run}. Confined to the
+     * a read must then stay behind the writes to its key instead of joining a {@linkplain ReplicaRuns run}. Confined to the
      * context of the outboxes.
      */
     List<Endpoint> inBatches(KvRequest request, Outboxes outboxes) {
         return routesKeys && suitsAnyReplica(request) && outboxes.expectBatches()
-                ? limited(endpoints.nearestFirst(discovery.routing().preferredInRun(request.key(), readRuns.next())))
+                ? limited(endpoints.nearestFirst(discovery.routing().preferredInRun(request.key(), runs.next())))
                 : byKey(request);
     }
 
     private boolean suitsAnyReplica(KvRequest request) {
-        return options.connections() > 1 && readRuns.takes(request);
+        return options.connections() > 1 && runs.takes(request);
     }
 
     /** Keeps the {@link #BEST} endpoints and all configured ones, so that discovery takes no endpoint away from a call. */

@@ -50,7 +50,7 @@ public final class HttpTransport {
     private final Endpoints endpoints;
     private final EndpointChoice choice;
     private final HealthChecks healthChecks;
-    private final ReadRuns readRuns = new ReadRuns(ThreadLocalRandom.current().nextInt());
+    private final ReplicaRuns runs = new ReplicaRuns(ThreadLocalRandom.current().nextInt());
 
     private final ConnectionPools pools;
     private final Authorization authorization;
@@ -118,7 +118,7 @@ public final class HttpTransport {
         MemberDiscovery discovery =
                 new MemberDiscovery(endpoints.configured(), options.discover(), new DiscoveryHost(), clock::nanoTime);
         this.pools = new ConnectionPools(this, vertx, options, clock, timers, discovery::clusterId);
-        this.choice = new EndpointChoice(options, endpoints, discovery, readRuns);
+        this.choice = new EndpointChoice(options, endpoints, discovery, runs);
         Context own = VertxContexts.create(vertx);
         Scheduler ownTimers = timersOf.apply(own);
         this.batchContext = options.batching() ? own : null;
@@ -182,7 +182,7 @@ public final class HttpTransport {
         if (batchContext == null) {
             Future<T> result =
                     start(new RetryingCall<>(this, call, timers, timeout, clientTimeout, null, choice.byKey(request)));
-            return choice.routesKeys() ? result.andThen(ended -> readRuns.saw(ended.result())) : result;
+            return choice.routesKeys() ? result.andThen(ended -> runs.saw(ended.result())) : result;
         }
         Context caller = vertx.getOrCreateContext();
         Promise<T> onCaller = Promise.promise();
@@ -194,7 +194,7 @@ public final class HttpTransport {
                             .startInOutboxes(request, fitsBatch);
                 })
                 .onComplete(result -> {
-                    readRuns.saw(result.result());
+                    runs.saw(result.result());
                     readSizes.saw(result.result());
                     caller.runOnContext(back -> onCaller.handle(result));
                 }));

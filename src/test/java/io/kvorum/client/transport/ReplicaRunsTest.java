@@ -8,6 +8,8 @@ import io.kvorum.client.GetOptions;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.OneEventLoop;
+import io.kvorum.client.PutOptions;
+import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -30,7 +32,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Which of three nodes gets a call, when all three are replicas of all keys. */
 @ExtendWith(VertxExtension.class)
-class ReadRunsTest {
+class ReplicaRunsTest {
     /** So many calls may leave before an outbox is busy. */
     private static final int FIRST = Outbox.BUSY;
 
@@ -93,6 +95,11 @@ class ReadRunsTest {
         return keys.stream().map(nodeOfKey::get).toList();
     }
 
+    /** A new client holds its writes back, outside the outboxes, until a node has responded. */
+    private void learnClusterTime() {
+        await(client.put("first", "v"));
+    }
+
     private List<String> ownNodes() {
         KvClient alone = KvClient.http(vertx, options.batching(false));
         return nodesAtOnce(KEYS, key -> alone.put(key, "v"));
@@ -101,9 +108,9 @@ class ReadRunsTest {
     @Test
     @Tag("medium")
     void concurrent_reads_go_to_one_node_and_each_run_chooses_anew() {
-        List<String> nodes = nodesAtOnce(keys(FIRST + 20 * ReadRuns.READS), client::get);
+        List<String> nodes = nodesAtOnce(keys(FIRST + 20 * ReplicaRuns.CALLS), client::get);
 
-        assertThat(nodes.subList(FIRST, FIRST + ReadRuns.READS)).containsOnly(nodes.get(FIRST));
+        assertThat(nodes.subList(FIRST, FIRST + ReplicaRuns.CALLS)).containsOnly(nodes.get(FIRST));
         assertThat(nodes.stream().skip(FIRST).distinct()).hasSizeGreaterThan(1);
     }
 
@@ -120,6 +127,23 @@ class ReadRunsTest {
     @Test
     void concurrent_writes_keep_the_nodes_of_their_keys() {
         assertThat(nodesAtOnce(KEYS, key -> client.put(key, "v"))).isEqualTo(ownNodes());
+    }
+
+    @Test
+    void concurrent_inserts_go_to_one_node() {
+        learnClusterTime();
+
+        List<String> nodes = nodesAtOnce(KEYS, key -> client.put(key, Value.text("v"), PutOptions.DEFAULT.ifAbsent()));
+
+        assertThat(nodes.subList(FIRST, KEYS.size())).containsOnly(nodes.get(FIRST));
+    }
+
+    @Test
+    void concurrent_replacements_keep_the_nodes_of_their_keys() {
+        learnClusterTime();
+
+        assertThat(nodesAtOnce(KEYS, key -> client.put(key, Value.text("v"), PutOptions.DEFAULT.ifMatch("*"))))
+                .isEqualTo(ownNodes());
     }
 
     @Test

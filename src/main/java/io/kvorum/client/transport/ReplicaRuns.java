@@ -7,50 +7,54 @@ import io.kvorum.client.PutResult;
 import io.kvorum.client.Replicas;
 import io.kvorum.client.protocol.KvRequest;
 import io.kvorum.request.Operation;
+import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 
 /**
- * Routing that keeps concurrent reads in one batch. Routed by key, the reads would form a batch for each node, and each
- * batch would make its own calls to the other replicas, which doubles the nodes' work. So a run of consecutive reads
- * prefers one replica, and the next run another.
+ * Routing that keeps concurrent reads and inserts in one batch. Routed by key, they would form a batch for each node.
+ * Each batch would make its own calls to the other replicas, which doubles the nodes' work, and wait for the fsyncs of
+ * the other batches. So a run of consecutive calls prefers one replica, and the next run another.
  *
  * <p>Any replica gives the same guarantees as long as quorums overlap. If they do not, only the key's usual endpoint
  * shows a client its own last write. {@link #next} is confined to one context, and the other methods are thread-safe.
  */
-final class ReadRuns {
+final class ReplicaRuns {
     /**
      * The length of a run: long enough that few batches are split, and short enough that thousands of concurrent calls
      * keep all nodes busy.
      */
-    static final int READS = 16 * Outbox.MAX_CALLS;
+    static final int CALLS = 16 * Outbox.MAX_CALLS;
 
     private static final RequestOptions LINEARIZABLE =
             KvRequest.get("any", GetOptions.DEFAULT.linearizable()).options();
 
-    private long reads;
+    private long calls;
     private volatile boolean quorumsOverlap = true;
 
     /**
      * Starts counting at the given run, which differs between clients so that they do not all begin at the same node.
      */
-    ReadRuns(int firstRun) {
-        this.reads = (long) firstRun * READS;
+    ReplicaRuns(int firstRun) {
+        this.calls = (long) firstRun * CALLS;
     }
 
     /**
      * Whether any replica may serve this request. A read with its own R may miss a write even though both responses
-     * report strict quorums.
+     * report strict quorums. Other conditional writes than inserts often compete, and so belong at their key's home.
      */
     boolean takes(KvRequest request) {
+        if (request.needsRound()) {
+            return quorumsOverlap && request.options().contains(RequestFields.IF_NONE_MATCH);
+        }
         return request.operation() == Operation.GET
                 && (request.options().isEmpty()
                         ? quorumsOverlap
                         : request.options().equals(LINEARIZABLE));
     }
 
-    /** Counts a read, and returns the number of its run. */
+    /** Counts a call, and returns the number of its run. */
     int next() {
-        return (int) Math.floorDiv(reads++, READS);
+        return (int) Math.floorDiv(calls++, CALLS);
     }
 
     /**
