@@ -36,6 +36,11 @@ interface Change {
         return false;
     }
 
+    /** Whether several writes with ids share the round. */
+    default boolean isShared() {
+        return false;
+    }
+
     /** Until when a plain write of the key could still arrive: one that the round found, or the request's own first attempt. */
     long plainUntilMillis(Versioned found);
 

@@ -36,6 +36,12 @@ final class Combining {
     /** On a slower disk, a vote that queues behind one other fsync outlasts the patience of a combined round. */
     private static final long MAX_OWN_VOTE_NANOS = TimeUnit.MILLISECONDS.toNanos(CombinedRound.PATIENCE_MILLIS / 2);
 
+    /** Two phases cost twice the calls, so they must save at least this much time. */
+    private static final long MIN_SAVING_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    /** A slower vote raises a base time by this fraction of the difference, and a faster one lowers it at once. */
+    private static final int BASE_RISE = 8;
+
     private final String self;
     private final int minBusyKeys;
     private final ReplicationPorts ports;
@@ -53,6 +59,11 @@ final class Combining {
 
     /** How long the last vote of a peer took that needed its disk. */
     private long peerVoteNanos;
+
+    /** How long a vote takes that queues behind no other fsync; 0 until measured. A peer's includes a round trip. */
+    private long baseOwnNanos;
+
+    private long basePeerNanos;
 
     /** Whether this node's last vote that needed its disk was about as fast as the peer's, and not slow in itself. */
     private boolean keepsUp = true;
@@ -95,7 +106,19 @@ final class Combining {
 
     /** A busy node saves calls. An idle one saves only time, and none if its disk is slow, which two phases can do without. */
     private boolean isWorthwhile(Change change) {
-        return queues.busyKeys() >= minBusyKeys || (change.isRepeatable() && keepsUp);
+        return queues.busyKeys() >= minBusyKeys
+                || (change.isRepeatable() && keepsUp && (change.isShared() || !isDiskBound()));
+    }
+
+    /**
+     * Whether an fsync takes longer than two round trips. This node stores a combined write after its peers, and the
+     * client's next write waits for that fsync, less the client's round trip. Two phases cost one round trip instead.
+     * A shared round gains from the wait, in which all its clients return for the next.
+     */
+    private boolean isDiskBound() {
+        long fsyncNanos = Math.min(baseOwnNanos, basePeerNanos);
+        long roundTripNanos = basePeerNanos - fsyncNanos;
+        return fsyncNanos - 2 * roundTripNanos > MIN_SAVING_NANOS;
     }
 
     private void probe(String node, PaxosMessage probe) {
@@ -133,10 +156,16 @@ final class Combining {
 
     private void timed(String node, long tookNanos) {
         if (node.equals(self)) {
+            baseOwnNanos = nextBase(baseOwnNanos, tookNanos);
             keepsUp = tookNanos <= peerVoteNanos + MAX_BEHIND_NANOS && tookNanos < MAX_OWN_VOTE_NANOS;
         } else {
+            basePeerNanos = nextBase(basePeerNanos, tookNanos);
             peerVoteNanos = tookNanos;
         }
+    }
+
+    private static long nextBase(long baseNanos, long tookNanos) {
+        return baseNanos == 0 || tookNanos < baseNanos ? tookNanos : baseNanos + (tookNanos - baseNanos) / BASE_RISE;
     }
 
     /** Stops combining for a while. One round has run out of patience, and the next ones probably would. */

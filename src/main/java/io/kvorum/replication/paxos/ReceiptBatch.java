@@ -275,6 +275,11 @@ final class ReceiptBatch implements Change {
     }
 
     @Override
+    public boolean isShared() {
+        return entries.size() > 1;
+    }
+
+    @Override
     public long plainUntilMillis(Versioned found) {
         long until = ReservedKeys.plainUntilMillis(found);
         for (Entry entry : entries) {
