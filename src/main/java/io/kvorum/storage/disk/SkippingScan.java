@@ -71,7 +71,7 @@ final class SkippingScan {
 
     /** Visits the next slice, and returns whether another follows. */
     boolean next(Reader reader, Slice.Lines lines) throws IOException {
-        Slice slice = new Slice(table);
+        Slice slice = Slice.uncached(table);
         try {
             cursor = reader.selected(slice, selection, cursor, lines.skipping(this::skipRecord));
         } catch (DamagedTableException e) {

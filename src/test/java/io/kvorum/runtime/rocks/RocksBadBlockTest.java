@@ -29,6 +29,7 @@ class RocksBadBlockTest {
     private static final List<String> KEYS =
             IntStream.range(0, 2_000).mapToObj(i -> "k" + i).toList();
     private static final int MAX_KEYS_OF_BLOCK = 40;
+    private static final int FLUSHES_UNTIL_BEHIND = 20;
 
     @TempDir
     Path directory;
@@ -114,13 +115,14 @@ class RocksBadBlockTest {
     void writes_and_flushes_go_on_after_a_compaction_has_met_a_bad_block() throws IOException {
         DiskStore store = afterFailedCompaction();
 
-        for (int i = 0; i < 6; i++) {
+        for (int i = 0; i < FLUSHES_UNTIL_BEHIND; i++) {
             store.put(Versions.first("after" + i, "a", 1, "v"));
             store.table().flush();
         }
 
         assertThat(store.table().compactionDamage()).isPresent();
-        assertThat(restart().size()).isEqualTo(KEYS.size() + 7);
+        assertThat(store.table().isBehind()).isTrue();
+        assertThat(restart().size()).isEqualTo(KEYS.size() + 1 + FLUSHES_UNTIL_BEHIND);
     }
 
     @Test
