@@ -46,7 +46,8 @@ def show_all(results: list[dict[str, Any]]) -> None:
     *names, last = (cell["subject"] for cell in results[0]["cells"])
     by_figure = [{**result, "figure": figure} for result in results for figure in (result["figure"], *result["further_figures"])]
     for i, name in enumerate(names):
-        lines, medians = [], {}
+        lines = []
+        medians: dict[str, float] = {}
         for result in by_figure:
             ours, other = result["cells"][i], result["cells"][-1]
             figures = [median(cell["rounds"], result["figure"]) for cell in (ours, other)]

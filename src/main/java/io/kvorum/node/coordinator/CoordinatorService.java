@@ -152,8 +152,7 @@ public final class CoordinatorService {
         oldFiles = new OldFiles(context, oldFilesHost());
         purges = new Purges(context, purgesHost(), repair.hintedHandoff(), oldFiles);
         requests = new RequestService(coordinator, paxos, members, storage, replication);
-        ClusterWatches.Host followed =
-                new ClusterWatches.Host(members, coordinator, paxos.gate(), storage, others, view::layout);
+        var followed = new ClusterWatches.Host(members, coordinator, paxos.gate(), storage, others, view::layout);
         watches = new ClusterWatches(settings, replication, followed, NodeOptions.watchBytes(config));
         HealthMonitor health = new HealthMonitor(context, view, peers(), watches());
         subsystems =
