@@ -173,8 +173,8 @@ class KvorumVerticleTest {
         await(vertx.deployVerticle(kvorum, smallSegments));
         await(kvorum.client().put("before", "v"));
 
-        // Without its directory, the log cannot begin the next segment.
-        Path gone = Files.move(directory.resolve("inside"), directory.resolve("gone"));
+        // A directory has taken the name of one of the log's next segments.
+        Path obstacle = Files.createDirectory(directory.resolve("inside").resolve("wal-3.ndjson"));
         for (int i = 0; i < 20 && kvorum.ready().succeeded(); i++) {
             await(kvorum.client().put("k" + i, "v".repeat(8000)).otherwiseEmpty());
         }
@@ -182,7 +182,7 @@ class KvorumVerticleTest {
         assertThat(kvorum.ready().failed()).isTrue();
         Awaitility.await().until(() -> EmbeddedKvorum.find(vertx, "inside").isEmpty());
         assertThat(kvorum.ready().cause()).hasMessageStartingWith("The node has failed");
-        Files.move(gone, directory.resolve("inside"));
+        Files.delete(obstacle);
         KvorumVerticle next = new KvorumVerticle();
         await(vertx.deployVerticle(next, smallSegments));
         assertThat(await(next.client().get("before")).found()).isTrue();
