@@ -2909,6 +2909,8 @@ function throwIfFailed({ error }, { signal }) {
 
 // src/lease.js
 var CHECK_INTERVAL = 500;
+var MAX_BLIND_TTL = 6e4;
+var CLEANUP_RETRY_DELAY = 1e3;
 var MAX_RETRY_DELAY = 500;
 var MIN_LEASE = 1e3;
 var MAX_RENEWAL_TIMEOUT = 2e3;
@@ -2950,6 +2952,10 @@ var Lease = class {
     this.#subject = subject;
     this.#holder = String(holder);
   }
+  /** Whether a write of this contender was or may have been applied. */
+  get mayBeWritten() {
+    return this.#mayBeWritten;
+  }
   remaining() {
     return this.#expiry - now();
   }
@@ -2969,14 +2975,15 @@ var Lease = class {
    * Makes one attempt, and returns false if another contender was faster. It takes no signal,
    * because a release needs the write's result.
    * @param {Entry | undefined} found the key's entry, which must be this contender's own
+   * @param {{ timeout?: number }} [options]
    */
-  async acquire(found) {
+  async acquire(found, options = {}) {
     const condition = found ? { ifMatch: found.etag } : { ifAbsent: true };
     const ttl = Math.max(this.ttl, this.atLeast);
     this.#expiry = now() + this.duration;
     let written;
     try {
-      written = await this.#execute(this.#put({ renewed: false }, { ...condition, ttl }), {});
+      written = await this.#execute(this.#put({ renewed: false }, { ...condition, ttl }), options);
     } catch (error) {
       if (error instanceof UnknownOutcomeError) this.#mayBeWritten = true;
       if (!(error instanceof ConditionFailedError)) throw error;
@@ -3045,19 +3052,32 @@ var Lease = class {
   }
   /** A failure is only logged, because the key then expires. */
   async release() {
-    if (!this.#mayBeWritten) return;
     try {
-      for (let attempt = 0; attempt < MAX_RELEASE_ATTEMPTS; attempt++) {
-        if (this.etag && await this.#releaseIfMatch(this.etag)) return;
-        const found = await this.read({ urgent: true });
-        if (!found || !this.owns(found)) return;
-        this.etag = found.etag;
-      }
+      await this.#free();
     } catch (error) {
       if (error.code === "closed") return;
       console.warn(
         `kvorum: the ${this.#subject.label} could not be released, and will expire. ` + error.message
       );
+    }
+  }
+  /** Undoes an acquisition that has failed. In an outage, this goes on in the background. */
+  async abandon(until = now() + MAX_BLIND_TTL) {
+    if (now() >= until) return this.release();
+    try {
+      await this.#free();
+    } catch (error) {
+      if (!isTransient(error)) return this.release();
+      this.#dispatcher.cluster.schedule(CLEANUP_RETRY_DELAY, () => void this.abandon(until));
+    }
+  }
+  async #free() {
+    if (!this.#mayBeWritten) return;
+    for (let attempt = 0; attempt < MAX_RELEASE_ATTEMPTS; attempt++) {
+      if (this.etag && await this.#releaseIfMatch(this.etag)) return;
+      const found = await this.read({ urgent: true });
+      if (!found || !this.owns(found)) return;
+      this.etag = found.etag;
     }
   }
   /** @param {string} ifMatch */
@@ -3093,252 +3113,124 @@ function describeProcess() {
   return env.HOSTNAME ? `process ${pid} on ${env.HOSTNAME}` : `process ${pid}`;
 }
 
-// src/lock.js
-var FencedLock = class {
-  #dispatcher;
-  #lease;
-  #listener;
-  /** Aborts when the lock is closed or lost. */
-  #holding = new AbortController();
-  #loss = new AbortController();
-  /** @type {Promise<void> | undefined} */
-  #release;
-  #cancelExpiryCheck = () => {
-  };
-  #removeCloseListener;
+// src/lock-pacing.js
+var PERIOD = 3e3;
+var PAUSE = 270;
+var LONG_WAIT = 1e3;
+var MAX_DELAY = 500;
+var MAX_PLACES = 64;
+var SLOT_IN_WRITES = 1.5;
+var HEAD_START = 0.4;
+var ADVANCE = 0.9;
+var RETREAT = 0.125;
+var RECENT = 50;
+var TOLERATED_LOSSES = 8;
+var BACKOFF_GROWTH = 4;
+var LockPacing = class {
+  /** How many holders usually come before this client. */
+  #usual = 0;
+  /** How many more this wait lets go first. */
+  #ahead = 0;
+  /** The acquisitions seen in this wait, of which the last may be its own. */
+  #acquisitions = 0;
+  /** Those of them that have ended, and so were others'. */
+  passed = 0;
+  #losses = 0;
+  /** Whether this wait follows soon after another that met other clients. */
+  #isReturning = false;
+  #waitingSince = now();
+  #contendedAt = -Infinity;
+  /** How long a write takes; 0 before the first. */
+  #writeTime = 0;
+  #firstReleaseAt = Infinity;
+  #lastReleaseAt = -Infinity;
+  /** The last release, or the end of the pause if that is later. */
+  #openAt = -Infinity;
+  /** When this wait may try in spite of the pause. */
+  #exemptAt = Infinity;
+  /** The period of the last release, and how long the lock was unused in it. */
+  #period = 0;
+  #unused = 0;
+  /** The cluster's clock minus now(). */
+  #clockOffset = Date.now() - now();
   /**
-   * @param {import('./dispatcher.js').Dispatcher} dispatcher
-   * @param {string} name
-   * @param {import('./lease.js').Lease} lease
-   * @param {{ onReleased(): void, onLost(): void }} listener
+   * Begins a wait, and returns the delay of its first attempt.
+   * @param {boolean} isFree
    */
-  constructor(dispatcher, name, lease, listener) {
-    this.name = name;
-    this.#dispatcher = dispatcher;
-    this.#lease = lease;
-    this.#listener = listener;
-    lease.keptUntil = now() + lease.atLeast;
-    this.#removeCloseListener = onAbort(
-      dispatcher.cluster.signal,
-      () => this.#lose("The lock's client was closed")
-    );
-    this.#watchExpiry();
-    void this.#keepRenewing();
+  begin(isFree) {
+    this.#waitingSince = now();
+    this.#isReturning = now() - this.#contendedAt < LONG_WAIT;
+    if (!this.#isReturning) this.#usual = 0;
+    this.#ahead = this.#usual;
+    this.#acquisitions = this.passed = this.#losses = 0;
+    this.#exemptAt = Infinity;
+    if (!this.#isReturning) return 0;
+    return this.#delayFrom(isFree ? this.#openAt : Math.max(this.#openAt, now()));
   }
-  /** The fencing token, which is greater than that of every earlier holder. */
-  get token() {
-    return this.#lease.fencingToken;
+  /** The time until the attempt at a free lock. */
+  delay() {
+    return this.#delayFrom(this.#openAt);
   }
-  /** Aborts when the lock is lost, with a KvorumError as its reason. */
-  get signal() {
-    this.#checkExpiry();
-    return this.#loss.signal;
+  /** @param {number} start */
+  #delayFrom(start) {
+    const slots = this.#ahead + (this.#isReturning ? HEAD_START / (1 + this.#losses) : 0);
+    const turn = start + Math.min(slots * this.#slot(), MAX_DELAY);
+    return Math.max(0, Math.round(Math.min(turn, this.#exemptAt) - now()));
   }
-  /** Returns whether the lease is still valid, by the clock alone. Once false, it stays false. */
-  isHeld() {
-    this.#checkExpiry();
-    return !this.#holding.signal.aborted;
+  #slot() {
+    return Math.min(SLOT_IN_WRITES * Math.max(1, this.#writeTime), MAX_DELAY / 10);
   }
-  /**
-   * Resolves with the reason when the lock is lost, and never after close().
-   * @returns {Promise<string>}
-   */
-  lost() {
-    const { signal } = this;
-    return new Promise((resolve3) => onAbort(signal, () => resolve3(signal.reason.message)));
+  wasJustReleased() {
+    return now() - this.#lastReleaseAt < RECENT;
   }
-  /** Releases the lock. A failure is only logged, and the lock then expires. */
-  close() {
-    this.#checkExpiry();
-    this.#stopHolding();
-    this.#release ??= this.#dispatcher.track(async () => {
-      await this.#lease.release();
-      this.#listener.onReleased();
-    });
-    return this.#release;
-  }
-  /** Like close(), but ignores atLeast, so that another process can retry a failed job. */
-  closeNow() {
-    this.#lease.keptUntil = 0;
-    return this.close();
-  }
-  [Symbol.asyncDispose]() {
-    return this.close();
-  }
-  #checkExpiry() {
-    if (this.#lease.remaining() > 0) return;
-    const { renewalError } = this.#lease;
-    const detail = renewalError ? `. Last error: ${renewalError.message}` : "";
-    this.#lose(`The lease was not renewed in time${detail}`);
-  }
-  #watchExpiry() {
-    if (!this.isHeld()) return;
-    const delay = Math.min(CHECK_INTERVAL, this.#lease.remaining());
-    this.#cancelExpiryCheck = startTimer(delay, () => this.#watchExpiry(), { ref: false });
-  }
-  async #keepRenewing() {
-    const lossReason = await this.#lease.keepRenewing(this.#holding.signal);
-    if (lossReason) this.#lose(lossReason);
-    else this.#checkExpiry();
-  }
-  #stopHolding() {
-    this.#holding.abort();
-    this.#cancelExpiryCheck();
-    this.#removeCloseListener();
-  }
-  /**
-   * The key stays, because the holder may need the margin to stop its work.
-   * @param {string} reason
-   */
-  #lose(reason) {
-    if (this.#holding.signal.aborted) return;
-    this.#stopHolding();
-    this.#listener.onLost();
-    this.#loss.abort(new KvorumError(reason, { code: "lock_lost" }));
-  }
-};
-
-// src/mutex.js
-var KeyedMutex = class {
-  /** @type {Map<string, { waiters: Set<Deferred>, progress: ChainedProgress }>} */
-  #queues = /* @__PURE__ */ new Map();
-  /**
-   * @param {string} key
-   * @returns {Turn}
-   */
-  join(key) {
-    const queue = this.#queues.get(key) ?? { waiters: /* @__PURE__ */ new Set(), progress: new ChainedProgress() };
-    this.#queues.set(key, queue);
-    const waiter = new Deferred();
-    queue.waiters.add(waiter);
-    if (queue.waiters.size === 1) waiter.resolve();
-    return {
-      progress: queue.progress,
-      ready: waiter.promise,
-      hasLeft: () => !queue.waiters.has(waiter),
-      leave: () => {
-        if (!queue.waiters.delete(waiter)) return;
-        const [next] = queue.waiters;
-        if (next) next.resolve();
-        else this.#queues.delete(key);
-      }
-    };
-  }
-};
-
-// src/locks.js
-var LOCK_OPTIONS = ["maxWait", "lease", "margin", "atLeast", "holder", "signal"];
-var DEFAULT_MAX_WAIT = 1e4;
-var POLL_BACKOFF = { initial: 10, max: 250 };
-var MAX_BUSY_TIME = 3e3;
-var FAIRNESS_PAUSE = 600;
-var Locks = class {
-  #dispatcher;
-  /** Only the first caller polls, because many conditional writes of one key defeat each other. */
-  #waiters = new KeyedMutex();
-  /**
-   * The locks that were just released, and since when this client has kept each of them busy.
-   * @type {Map<string, { busySince: number }>}
-   */
-  #justReleased = /* @__PURE__ */ new Map();
-  /** @param {import('./dispatcher.js').Dispatcher} dispatcher */
-  constructor(dispatcher) {
-    this.#dispatcher = dispatcher;
-  }
-  /**
-   * @param {string} name
-   * @param {LockOptions} options
-   */
-  acquire(name, options) {
-    const dispatcher = this.#dispatcher;
-    const maxWait = options.maxWait ?? (options.atLeast ? 0 : DEFAULT_MAX_WAIT);
-    const deadline = now() + checkDuration("maxWait", maxWait, { min: 0 });
-    checkType("A lock's name", name, "string");
-    const subject = { key: keyOf(name), label: `lock ${JSON.stringify(name)}` };
-    const lease = new Lease(dispatcher, subject, options);
-    return withAnySignal(
-      [options.signal, dispatcher.closing],
-      (signal) => dispatcher.track(() => this.#poll(name, lease, { deadline, signal }))
-    );
-  }
-  /**
-   * @param {string} name
-   * @param {Lease} lease
-   * @param {{ deadline: number, signal: AbortSignal }} limits
-   */
-  async #poll(name, lease, { deadline, signal }) {
-    const turn = this.#waiters.join(name);
-    let attempt = Promise.resolve();
-    try {
-      await wait(turn.ready, deadline - now(), { signal });
-      let busySince = this.#justReleased.get(name)?.busySince;
-      for (let polls = 0; ; polls++) {
-        attempt = this.#dispatcher.admit(() => tryAcquire(name, lease, signal));
-        await wait(attempt, Infinity, { signal });
-        try {
-          await attempt;
-          return this.#hold(name, lease, turn, busySince ?? now());
-        } catch (error) {
-          if (!isTransient(error) || now() >= deadline) throw error;
-        }
-        busySince = void 0;
-        await sleep(Math.min(backoff(polls, POLL_BACKOFF), deadline - now()), { signal });
-      }
-    } catch (error) {
-      void this.#dispatcher.track(async () => {
-        await Promise.allSettled([attempt]);
-        await lease.release();
-        turn.leave();
-      });
-      throw error;
+  released() {
+    const time = now();
+    this.#lastReleaseAt = time;
+    this.passed = this.#acquisitions;
+    this.#firstReleaseAt = Math.min(this.#firstReleaseAt, time);
+    this.#openAt = Math.max(this.#openAt, time);
+    if (this.#exemptAt < time) this.#exemptAt = Infinity;
+    const period = Math.floor((time + this.#clockOffset) / PERIOD);
+    if (period === this.#period) return;
+    const isBusy = this.#unused < PAUSE && time - this.#firstReleaseAt >= LONG_WAIT;
+    if (isBusy && (this.#isReturning || this.passed > 0)) {
+      this.#openAt = time + PAUSE;
+      if (time - this.#waitingSince >= LONG_WAIT)
+        this.#exemptAt = this.#openAt - Math.random() * PAUSE / 2;
     }
+    this.#period = period;
+    this.#unused = 0;
+  }
+  acquired() {
+    const gap = now() - this.#openAt;
+    if (gap < 0) return;
+    this.#acquisitions++;
+    this.#unused += Math.max(0, gap - 2 * this.#slot());
+    this.#ahead = Math.max(0, this.#ahead - Math.max(1, Math.floor(gap / this.#slot())));
+  }
+  /** @param {number} duration that of the write */
+  lost(duration) {
+    this.#measure(duration);
+    const excess = ++this.#losses - (this.#isReturning ? TOLERATED_LOSSES : 0);
+    const places = Math.min(BACKOFF_GROWTH ** excess, MAX_PLACES, MAX_DELAY / this.#slot());
+    this.#ahead = Math.floor(Math.random() * places);
   }
   /**
-   * @param {string} name
-   * @param {Lease} lease
-   * @param {import('./mutex.js').Turn} turn
-   * @param {number} busySince
+   * @param {number} duration that of the write
+   * @param {number} clusterTime its timestamp
+   * @param {boolean} wasRefused whether an attempt of this wait found the lock held
    */
-  #hold(name, lease, turn, busySince) {
-    return new FencedLock(this.#dispatcher, name, lease, {
-      onLost: turn.leave,
-      onReleased: () => this.#handOver(name, turn, busySince)
-    });
+  won(duration, clusterTime, wasRefused) {
+    this.#measure(duration);
+    this.#clockOffset = clusterTime - now();
+    if (wasRefused || this.passed > 0) this.#contendedAt = now();
+    this.#usual = ADVANCE * Math.min(this.passed, this.#usual + 1 + RETREAT * this.passed);
   }
-  /**
-   * Other processes would never find the lock free if this client's next caller always got it at
-   * once.
-   * @param {string} name
-   * @param {import('./mutex.js').Turn} turn
-   * @param {number} busySince
-   */
-  #handOver(name, turn, busySince) {
-    const { cluster } = this.#dispatcher;
-    if (now() - busySince >= MAX_BUSY_TIME) {
-      cluster.schedule(FAIRNESS_PAUSE, turn.leave);
-      return;
-    }
-    const release = { busySince };
-    this.#justReleased.set(name, release);
-    cluster.schedule(FAIRNESS_PAUSE, () => {
-      if (this.#justReleased.get(name) === release) this.#justReleased.delete(name);
-    });
-    turn.leave();
+  /** @param {number} duration */
+  #measure(duration) {
+    this.#writeTime = this.#writeTime ? Math.min(duration, 1.25 * this.#writeTime) : duration;
   }
 };
-var keyOf = (name) => `lock:${name}`;
-async function tryAcquire(name, lease, signal) {
-  const found = await lease.read({ signal });
-  if (found && !lease.owns(found)) throw heldError(name, found.value);
-  signal.throwIfAborted();
-  if (!await lease.acquire(found))
-    throw new LockHeldError(`The lock "${name}" was just acquired by another client`);
-}
-function heldError(name, value) {
-  const state = value?.holder ? `is held by ${value.holder}` : `is blocked by another kind of value in "${keyOf(name)}"`;
-  const suffix = value?.released ? ", for its minimum hold time" : "";
-  return new LockHeldError(`The lock "${name}" ${state}${suffix}`);
-}
 
 // src/watch.js
 var WATCH_OPTIONS = [
@@ -3707,6 +3599,390 @@ function toProblem(error, url) {
   if (error instanceof KvorumError) return error;
   const reason = error instanceof ConnectionError ? error.message : "the response is malformed";
   return new UnavailableError(`The watch on ${url} failed: ${reason}`);
+}
+
+// src/lock-watch.js
+var LINGER2 = 500;
+var POLL_INTERVAL = 250;
+var LockWatch = class {
+  pacing = new LockPacing();
+  /** @type {'held' | 'free' | 'unknown'} */
+  #state = "unknown";
+  /** Whether no attempt has followed the last release. */
+  #isUntried = false;
+  #changed = new Deferred();
+  #subscription;
+  #onClosed;
+  #cancelClose = () => {
+  };
+  /**
+   * A call of awaitTurn() must follow, because only that closes the watch.
+   * @param {import('./cluster.js').Cluster} cluster
+   * @param {string} key
+   * @param {() => void} onClosed
+   */
+  constructor(cluster, key, onClosed) {
+    const options = { exact: true, state: true, values: false };
+    this.#subscription = new Subscription(cluster, key, options);
+    this.#onClosed = onClosed;
+    this.#follow().catch(() => this.#show("unknown"));
+  }
+  /** Begins a wait, and returns how long it should leave the lock to others. */
+  begin() {
+    return this.pacing.begin(this.#state === "free");
+  }
+  /**
+   * Waits until the next attempt is due, and returns whether it is the first after a release.
+   * @param {number} pause how long to wait if the watch tells nothing
+   * @param {{ deadline: number, signal: AbortSignal }} limits
+   */
+  async awaitTurn(pause, { deadline, signal }) {
+    const pollAt = now() + pause;
+    this.#cancelClose();
+    try {
+      while (true) {
+        const delay = Math.min(this.#delay(pollAt), deadline - now());
+        if (delay <= 0 || !await wait(this.#changed.promise, delay, { signal })) break;
+      }
+      return this.#isUntried;
+    } finally {
+      this.#isUntried = false;
+      this.#cancelClose();
+      this.#cancelClose = startTimer(LINGER2, () => this.#close(), { ref: false });
+    }
+  }
+  /** @param {number} pollAt */
+  #delay(pollAt) {
+    if (this.#state === "held") return POLL_INTERVAL;
+    if (this.#state === "unknown") return pollAt - now();
+    return Math.max(this.pacing.delay(), this.#isUntried ? 0 : pollAt - now());
+  }
+  #close() {
+    this.#subscription.stop();
+    this.#onClosed();
+  }
+  async #follow() {
+    let hasValue = false;
+    for (let event; event = await this.#subscription.next(); ) {
+      const { type, key } = event;
+      if (key || type === "resync") hasValue = type === "put";
+      const isCurrent = this.#state !== "unknown";
+      if (type === "resync" || type === "stale") this.#show("unknown");
+      else if (isCurrent ? key : type === "synced") this.#show(hasValue ? "held" : "free");
+    }
+  }
+  /** @param {'held' | 'free' | 'unknown'} state */
+  #show(state) {
+    if (this.#state === "free") this.pacing.acquired();
+    if (state === "free") this.pacing.released();
+    this.#state = state;
+    this.#isUntried = state === "free";
+    this.#changed.resolve();
+    this.#changed = new Deferred();
+  }
+};
+
+// src/lock.js
+var FencedLock = class {
+  #dispatcher;
+  #lease;
+  #listener;
+  /** Aborts when the lock is closed or lost. */
+  #holding = new AbortController();
+  #loss = new AbortController();
+  /** @type {Promise<void> | undefined} */
+  #release;
+  #cancelExpiryCheck = () => {
+  };
+  #removeCloseListener;
+  /**
+   * @param {import('./dispatcher.js').Dispatcher} dispatcher
+   * @param {string} name
+   * @param {import('./lease.js').Lease} lease
+   * @param {{ onReleased(): void, onLost(): void }} listener
+   */
+  constructor(dispatcher, name, lease, listener) {
+    this.name = name;
+    this.#dispatcher = dispatcher;
+    this.#lease = lease;
+    this.#listener = listener;
+    lease.keptUntil = now() + lease.atLeast;
+    this.#removeCloseListener = onAbort(
+      dispatcher.cluster.signal,
+      () => this.#lose("The lock's client was closed")
+    );
+    this.#watchExpiry();
+    void this.#keepRenewing();
+  }
+  /** The fencing token, which is greater than that of every earlier holder. */
+  get token() {
+    return this.#lease.fencingToken;
+  }
+  /** Aborts when the lock is lost, with a KvorumError as its reason. */
+  get signal() {
+    this.#checkExpiry();
+    return this.#loss.signal;
+  }
+  /** Returns whether the lease is still valid, by the clock alone. Once false, it stays false. */
+  isHeld() {
+    this.#checkExpiry();
+    return !this.#holding.signal.aborted;
+  }
+  /**
+   * Resolves with the reason when the lock is lost, and never after close().
+   * @returns {Promise<string>}
+   */
+  lost() {
+    const { signal } = this;
+    return new Promise((resolve3) => onAbort(signal, () => resolve3(signal.reason.message)));
+  }
+  /** Releases the lock. A failure is only logged, and the lock then expires. */
+  close() {
+    this.#checkExpiry();
+    this.#stopHolding();
+    this.#release ??= this.#dispatcher.track(async () => {
+      await this.#lease.release();
+      this.#listener.onReleased();
+    });
+    return this.#release;
+  }
+  /** Like close(), but ignores atLeast, so that another process can retry a failed job. */
+  closeNow() {
+    this.#lease.keptUntil = 0;
+    return this.close();
+  }
+  [Symbol.asyncDispose]() {
+    return this.close();
+  }
+  #checkExpiry() {
+    if (this.#lease.remaining() > 0) return;
+    const { renewalError } = this.#lease;
+    const detail = renewalError ? `. Last error: ${renewalError.message}` : "";
+    this.#lose(`The lease was not renewed in time${detail}`);
+  }
+  #watchExpiry() {
+    if (!this.isHeld()) return;
+    const delay = Math.min(CHECK_INTERVAL, this.#lease.remaining());
+    this.#cancelExpiryCheck = startTimer(delay, () => this.#watchExpiry(), { ref: false });
+  }
+  async #keepRenewing() {
+    const lossReason = await this.#lease.keepRenewing(this.#holding.signal);
+    if (lossReason) this.#lose(lossReason);
+    else this.#checkExpiry();
+  }
+  #stopHolding() {
+    this.#holding.abort();
+    this.#cancelExpiryCheck();
+    this.#removeCloseListener();
+  }
+  /**
+   * The key stays, because the holder may need the margin to stop its work.
+   * @param {string} reason
+   */
+  #lose(reason) {
+    if (this.#holding.signal.aborted) return;
+    this.#stopHolding();
+    this.#listener.onLost();
+    this.#loss.abort(new KvorumError(reason, { code: "lock_lost" }));
+  }
+};
+
+// src/mutex.js
+var KeyedMutex = class {
+  /** @type {Map<string, { waiters: Set<Deferred>, progress: ChainedProgress }>} */
+  #queues = /* @__PURE__ */ new Map();
+  /**
+   * @param {string} key
+   * @returns {Turn}
+   */
+  join(key) {
+    const queue = this.#queues.get(key) ?? { waiters: /* @__PURE__ */ new Set(), progress: new ChainedProgress() };
+    this.#queues.set(key, queue);
+    const waiter = new Deferred();
+    queue.waiters.add(waiter);
+    if (queue.waiters.size === 1) waiter.resolve();
+    return {
+      progress: queue.progress,
+      ready: waiter.promise,
+      hasLeft: () => !queue.waiters.has(waiter),
+      leave: () => {
+        if (!queue.waiters.delete(waiter)) return;
+        const [next] = queue.waiters;
+        if (next) next.resolve();
+        else this.#queues.delete(key);
+      }
+    };
+  }
+};
+
+// src/locks.js
+var LOCK_OPTIONS = ["maxWait", "lease", "margin", "atLeast", "holder", "signal"];
+var DEFAULT_MAX_WAIT = 1e4;
+var POLL_BACKOFF = { initial: 10, max: 250 };
+var MAX_BUSY_TIME = 3e3;
+var FAIRNESS_PAUSE = 600;
+var MAX_WATCHES = 16;
+var BLIND_TIMEOUT = { min: 1e3, max: 2e3 };
+var Locks = class {
+  #dispatcher;
+  /** Only the first caller polls, because many conditional writes of one key defeat each other. */
+  #waiters = new KeyedMutex();
+  /**
+   * The locks that were just released, and since when this client has kept each of them busy.
+   * @type {Map<string, { busySince: number }>}
+   */
+  #justReleased = /* @__PURE__ */ new Map();
+  /** @type {Map<string, LockWatch>} */
+  #watches = /* @__PURE__ */ new Map();
+  /** @param {import('./dispatcher.js').Dispatcher} dispatcher */
+  constructor(dispatcher) {
+    this.#dispatcher = dispatcher;
+  }
+  /**
+   * @param {string} name
+   * @param {LockOptions} options
+   */
+  acquire(name, options, { readsFirst = false } = {}) {
+    const dispatcher = this.#dispatcher;
+    const maxWait = options.maxWait ?? (options.atLeast ? 0 : DEFAULT_MAX_WAIT);
+    const deadline = now() + checkDuration("maxWait", maxWait, { min: 0 });
+    checkType("A lock's name", name, "string");
+    const subject = { key: keyOf(name), label: `lock ${JSON.stringify(name)}` };
+    const lease = new Lease(dispatcher, subject, options);
+    return withAnySignal(
+      [options.signal, dispatcher.closing],
+      (signal) => dispatcher.track(() => this.#poll(name, lease, { deadline, signal, readsFirst }))
+    );
+  }
+  /**
+   * @param {string} name
+   * @param {Lease} lease
+   * @param {Limits} limits
+   */
+  async #poll(name, lease, limits) {
+    const { deadline, signal } = limits;
+    const turn = this.#waiters.join(name);
+    let attempt = Promise.resolve();
+    try {
+      await wait(turn.ready, deadline - now(), { signal });
+      let busySince = this.#justReleased.get(name)?.busySince;
+      let watch = now() < deadline ? this.#watches.get(name) : void 0;
+      const delay = watch?.begin() ?? 0;
+      let isRace = delay > 0 && await watch?.awaitTurn(delay, limits);
+      for (let polls = 0; ; polls++) {
+        const startedAt = now();
+        const wasJustReleased = Boolean(isRace && watch?.pacing.wasJustReleased());
+        const isBlind = (isRace || polls === 0) && this.#maySkipRead(lease, limits, wasJustReleased);
+        attempt = this.#dispatcher.admit(
+          () => isBlind ? writeFirst(name, lease, limits, wasJustReleased) : tryAcquire(name, lease, signal)
+        );
+        await wait(attempt, Infinity, { signal });
+        try {
+          await attempt;
+          watch?.pacing.won(now() - startedAt, Number(lease.fencingToken >> 16n), polls > 0);
+          if (watch?.pacing.passed) busySince = void 0;
+          return this.#hold(name, lease, turn, busySince ?? now());
+        } catch (error) {
+          if (!isTransient(error) || now() >= deadline) throw error;
+          watch = error instanceof LockHeldError ? this.#watch(name) : void 0;
+        }
+        busySince = void 0;
+        if (isRace) watch?.pacing.lost(now() - startedAt);
+        const pause = backoff(polls, POLL_BACKOFF);
+        if (!watch) await sleep(Math.min(pause, deadline - now()), { signal });
+        isRace = await watch?.awaitTurn(pause, limits);
+      }
+    } catch (error) {
+      void this.#dispatcher.track(async () => {
+        await Promise.allSettled([attempt]);
+        await lease.abandon();
+        turn.leave();
+      });
+      throw error;
+    }
+  }
+  /**
+   * In an outage a read fails harmlessly, whereas a write may take a lock that nobody uses. A read
+   * also gets past a node that hangs, which a write does only if it may be retried.
+   * @param {Lease} lease
+   * @param {Limits} limits
+   * @param {boolean} wasJustReleased that shows as well as a read that the cluster works
+   */
+  #maySkipRead(lease, { deadline, readsFirst }, wasJustReleased) {
+    if (lease.mayBeWritten) return false;
+    if (wasJustReleased) return now() < deadline;
+    if (readsFirst || !this.#dispatcher.cluster.settings.retryWrites) return false;
+    return deadline - now() >= BLIND_TIMEOUT.min && !lease.atLeast && lease.ttl <= MAX_BLIND_TTL;
+  }
+  /**
+   * Returns the lock's watch, if it can have one. Behind fetch, connections may be so few that a
+   * watch would hold up the calls.
+   * @param {string} name
+   */
+  #watch(name) {
+    const { cluster } = this.#dispatcher;
+    const usesFetch = cluster.endpoints.some(
+      ({ url }) => cluster.transport.usesHook?.(url) ?? true
+    );
+    if (!usesFetch && !this.#watches.has(name) && this.#watches.size < MAX_WATCHES)
+      this.#watches.set(
+        name,
+        new LockWatch(cluster, keyOf(name), () => this.#watches.delete(name))
+      );
+    return this.#watches.get(name);
+  }
+  /**
+   * @param {string} name
+   * @param {Lease} lease
+   * @param {import('./mutex.js').Turn} turn
+   * @param {number} busySince
+   */
+  #hold(name, lease, turn, busySince) {
+    return new FencedLock(this.#dispatcher, name, lease, {
+      onLost: turn.leave,
+      onReleased: () => this.#handOver(name, turn, busySince)
+    });
+  }
+  /**
+   * Other processes would never find the lock free if this client's next caller always got it at
+   * once.
+   * @param {string} name
+   * @param {import('./mutex.js').Turn} turn
+   * @param {number} busySince
+   */
+  #handOver(name, turn, busySince) {
+    const { cluster } = this.#dispatcher;
+    if (now() - busySince >= MAX_BUSY_TIME) {
+      cluster.schedule(FAIRNESS_PAUSE, turn.leave);
+      return;
+    }
+    const release = { busySince };
+    this.#justReleased.set(name, release);
+    cluster.schedule(FAIRNESS_PAUSE, () => {
+      if (this.#justReleased.get(name) === release) this.#justReleased.delete(name);
+    });
+    turn.leave();
+  }
+};
+var keyOf = (name) => `lock:${name}`;
+async function tryAcquire(name, lease, signal) {
+  const found = await lease.read({ signal });
+  if (found && !lease.owns(found)) throw heldError(name, found.value);
+  signal.throwIfAborted();
+  if (!await lease.acquire(found)) throw lostRaceError(name);
+}
+async function writeFirst(name, lease, { deadline, signal }, wasJustReleased) {
+  signal.throwIfAborted();
+  const timeout = Math.max(BLIND_TIMEOUT.min, Math.min(deadline - now(), BLIND_TIMEOUT.max));
+  const hasWon = await lease.acquire(void 0, { timeout }).catch(() => void 0);
+  if (hasWon === false && wasJustReleased && now() < deadline) throw lostRaceError(name);
+  if (!hasWon) await tryAcquire(name, lease, signal);
+}
+var lostRaceError = (name) => new LockHeldError(`The lock "${name}" was just acquired by another client`);
+function heldError(name, value) {
+  const state = value?.holder ? `is held by ${value.holder}` : `is blocked by another kind of value in "${keyOf(name)}"`;
+  const suffix = value?.released ? ", for its minimum hold time" : "";
+  return new LockHeldError(`The lock "${name}" ${state}${suffix}`);
 }
 
 // src/mirror.js
@@ -4871,7 +5147,8 @@ var Kvorum = class {
   async tryLock(name, options = {}) {
     const checked = checkOptions(options, LOCK_OPTIONS);
     try {
-      return await this.lock(name, { ...checked, maxWait: checked.maxWait ?? 0 });
+      const maxWait = checked.maxWait ?? 0;
+      return await this.#locks.acquire(name, { ...checked, maxWait }, { readsFirst: true });
     } catch (error) {
       if (error instanceof LockHeldError) return void 0;
       throw error;

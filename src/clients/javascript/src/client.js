@@ -312,7 +312,8 @@ export class Kvorum {
   async tryLock(name, options = {}) {
     const checked = checkOptions(options, LOCK_OPTIONS);
     try {
-      return await this.lock(name, { ...checked, maxWait: checked.maxWait ?? 0 });
+      const maxWait = checked.maxWait ?? 0;
+      return await this.#locks.acquire(name, { ...checked, maxWait }, { readsFirst: true });
     } catch (error) {
       if (error instanceof LockHeldError) return undefined;
       throw error;

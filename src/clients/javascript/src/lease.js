@@ -8,6 +8,7 @@ import { checkDuration } from './arguments.js';
 import { randomHex } from './bytes.js';
 import {
   ConditionFailedError,
+  isTransient,
   UnavailableError,
   UnknownOutcomeError,
   wasApplied,
@@ -30,6 +31,9 @@ import { packed } from './writes.js';
 
 /** Timers stand still while the machine sleeps, so the clocks are read at least this often. */
 export const CHECK_INTERVAL = 500;
+/** The longest TTL for which an unowned lock is risked, and how long its removal is retried. */
+export const MAX_BLIND_TTL = 60_000;
+const CLEANUP_RETRY_DELAY = 1000;
 const MAX_RETRY_DELAY = 500;
 const MIN_LEASE = 1000;
 const MAX_RENEWAL_TIMEOUT = 2000;
@@ -75,6 +79,11 @@ export class Lease {
     this.#holder = String(holder);
   }
 
+  /** Whether a write of this contender was or may have been applied. */
+  get mayBeWritten() {
+    return this.#mayBeWritten;
+  }
+
   remaining() {
     return this.#expiry - now();
   }
@@ -97,8 +106,9 @@ export class Lease {
    * Makes one attempt, and returns false if another contender was faster. It takes no signal,
    * because a release needs the write's result.
    * @param {Entry | undefined} found the key's entry, which must be this contender's own
+   * @param {{ timeout?: number }} [options]
    */
-  async acquire(found) {
+  async acquire(found, options = {}) {
     // A write of unknown outcome that turns out to stand is made again, because a lease begins only
     // with an acknowledged write.
     const condition = found ? { ifMatch: found.etag } : { ifAbsent: true };
@@ -106,7 +116,7 @@ export class Lease {
     this.#expiry = now() + this.duration;
     let written;
     try {
-      written = await this.#execute(this.#put({ renewed: false }, { ...condition, ttl }), {});
+      written = await this.#execute(this.#put({ renewed: false }, { ...condition, ttl }), options);
     } catch (error) {
       if (error instanceof UnknownOutcomeError) this.#mayBeWritten = true;
       if (!(error instanceof ConditionFailedError)) throw error;
@@ -183,21 +193,36 @@ export class Lease {
 
   /** A failure is only logged, because the key then expires. */
   async release() {
-    if (!this.#mayBeWritten) return;
     try {
-      // A renewal that was under way may have changed the ETag.
-      for (let attempt = 0; attempt < MAX_RELEASE_ATTEMPTS; attempt++) {
-        if (this.etag && (await this.#releaseIfMatch(this.etag))) return;
-        const found = await this.read({ urgent: true });
-        if (!found || !this.owns(found)) return;
-        this.etag = found.etag;
-      }
+      await this.#free();
     } catch (/** @type {any} */ error) {
       if (error.code === 'closed') return;
       console.warn(
         `kvorum: the ${this.#subject.label} could not be released, and will expire. ` +
           error.message,
       );
+    }
+  }
+
+  /** Undoes an acquisition that has failed. In an outage, this goes on in the background. */
+  async abandon(until = now() + MAX_BLIND_TTL) {
+    if (now() >= until) return this.release();
+    try {
+      await this.#free();
+    } catch (error) {
+      if (!isTransient(error)) return this.release();
+      this.#dispatcher.cluster.schedule(CLEANUP_RETRY_DELAY, () => void this.abandon(until));
+    }
+  }
+
+  async #free() {
+    if (!this.#mayBeWritten) return;
+    // A renewal that was under way may have changed the ETag.
+    for (let attempt = 0; attempt < MAX_RELEASE_ATTEMPTS; attempt++) {
+      if (this.etag && (await this.#releaseIfMatch(this.etag))) return;
+      const found = await this.read({ urgent: true });
+      if (!found || !this.owns(found)) return;
+      this.etag = found.etag;
     }
   }
 

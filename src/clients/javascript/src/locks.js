@@ -1,6 +1,7 @@
 import { checkDuration, checkType } from './arguments.js';
 import { isTransient, LockHeldError } from './errors.js';
-import { Lease } from './lease.js';
+import { Lease, MAX_BLIND_TTL } from './lease.js';
+import { LockWatch } from './lock-watch.js';
 import { FencedLock } from './lock.js';
 import { KeyedMutex } from './mutex.js';
 import { backoff, now, sleep, wait, withAnySignal } from './time.js';
@@ -22,6 +23,12 @@ export const POLL_BACKOFF = { initial: 10, max: 250 };
 const MAX_BUSY_TIME = 3000;
 /** Longer than a waiter of any client takes to poll. */
 const FAIRNESS_PAUSE = 600;
+/** Each needs a connection. The waiters for further locks poll. */
+const MAX_WATCHES = 16;
+/** A write without a read may hang in an outage. These limits make it fit into the wait. */
+const BLIND_TIMEOUT = { min: 1000, max: 2000 };
+
+/** @typedef {{ deadline: number, signal: AbortSignal, readsFirst: boolean }} Limits */
 
 /** How one client's callers wait for locks. */
 export class Locks {
@@ -33,6 +40,8 @@ export class Locks {
    * @type {Map<string, { busySince: number }>}
    */
   #justReleased = new Map();
+  /** @type {Map<string, LockWatch>} */
+  #watches = new Map();
 
   /** @param {import('./dispatcher.js').Dispatcher} dispatcher */
   constructor(dispatcher) {
@@ -43,7 +52,7 @@ export class Locks {
    * @param {string} name
    * @param {LockOptions} options
    */
-  acquire(name, options) {
+  acquire(name, options, { readsFirst = false } = {}) {
     const dispatcher = this.#dispatcher;
     // With atLeast, a caller that waited would run the job a second time.
     const maxWait = options.maxWait ?? (options.atLeast ? 0 : DEFAULT_MAX_WAIT);
@@ -52,42 +61,93 @@ export class Locks {
     const subject = { key: keyOf(name), label: `lock ${JSON.stringify(name)}` };
     const lease = new Lease(dispatcher, subject, options);
     return withAnySignal([options.signal, dispatcher.closing], (signal) =>
-      dispatcher.track(() => this.#poll(name, lease, { deadline, signal })),
+      dispatcher.track(() => this.#poll(name, lease, { deadline, signal, readsFirst })),
     );
   }
 
   /**
    * @param {string} name
    * @param {Lease} lease
-   * @param {{ deadline: number, signal: AbortSignal }} limits
+   * @param {Limits} limits
    */
-  async #poll(name, lease, { deadline, signal }) {
+  async #poll(name, lease, limits) {
+    const { deadline, signal } = limits;
     const turn = this.#waiters.join(name);
     let attempt = Promise.resolve();
     try {
       await wait(turn.ready, deadline - now(), { signal });
       let busySince = this.#justReleased.get(name)?.busySince;
+      // A caller whose time is up may be out of turn, and must not disturb the first.
+      let watch = now() < deadline ? this.#watches.get(name) : undefined;
+      const delay = watch?.begin() ?? 0;
+      let isRace = delay > 0 && (await watch?.awaitTurn(delay, limits));
       for (let polls = 0; ; polls++) {
-        attempt = this.#dispatcher.admit(() => tryAcquire(name, lease, signal));
+        const startedAt = now();
+        const wasJustReleased = Boolean(isRace && watch?.pacing.wasJustReleased());
+        const isBlind =
+          (isRace || polls === 0) && this.#maySkipRead(lease, limits, wasJustReleased);
+        attempt = this.#dispatcher.admit(() =>
+          isBlind
+            ? writeFirst(name, lease, limits, wasJustReleased)
+            : tryAcquire(name, lease, signal),
+        );
         await wait(attempt, Infinity, { signal });
         try {
           await attempt;
+          watch?.pacing.won(now() - startedAt, Number(lease.fencingToken >> 16n), polls > 0);
+          if (watch?.pacing.passed) busySince = undefined;
           return this.#hold(name, lease, turn, busySince ?? now());
         } catch (error) {
           if (!isTransient(error) || now() >= deadline) throw error;
+          watch = error instanceof LockHeldError ? this.#watch(name) : undefined;
         }
         busySince = undefined;
-        await sleep(Math.min(backoff(polls, POLL_BACKOFF), deadline - now()), { signal });
+        if (isRace) watch?.pacing.lost(now() - startedAt);
+        const pause = backoff(polls, POLL_BACKOFF);
+        if (!watch) await sleep(Math.min(pause, deadline - now()), { signal });
+        isRace = await watch?.awaitTurn(pause, limits);
       }
     } catch (error) {
       // The last attempt may still succeed, and everybody would wait for a lock that nobody uses.
       void this.#dispatcher.track(async () => {
         await Promise.allSettled([attempt]);
-        await lease.release();
+        await lease.abandon();
         turn.leave();
       });
       throw error;
     }
+  }
+
+  /**
+   * In an outage a read fails harmlessly, whereas a write may take a lock that nobody uses. A read
+   * also gets past a node that hangs, which a write does only if it may be retried.
+   * @param {Lease} lease
+   * @param {Limits} limits
+   * @param {boolean} wasJustReleased that shows as well as a read that the cluster works
+   */
+  #maySkipRead(lease, { deadline, readsFirst }, wasJustReleased) {
+    if (lease.mayBeWritten) return false;
+    if (wasJustReleased) return now() < deadline;
+    if (readsFirst || !this.#dispatcher.cluster.settings.retryWrites) return false;
+    return deadline - now() >= BLIND_TIMEOUT.min && !lease.atLeast && lease.ttl <= MAX_BLIND_TTL;
+  }
+
+  /**
+   * Returns the lock's watch, if it can have one. Behind fetch, connections may be so few that a
+   * watch would hold up the calls.
+   * @param {string} name
+   */
+  #watch(name) {
+    const { cluster } = this.#dispatcher;
+    const usesFetch = cluster.endpoints.some(
+      ({ url }) => cluster.transport.usesHook?.(url) ?? true,
+    );
+    if (!usesFetch && !this.#watches.has(name) && this.#watches.size < MAX_WATCHES)
+      this.#watches.set(
+        name,
+        new LockWatch(cluster, keyOf(name), () => this.#watches.delete(name)),
+      );
+    return this.#watches.get(name);
   }
 
   /**
@@ -138,9 +198,28 @@ async function tryAcquire(name, lease, signal) {
   const found = await lease.read({ signal });
   if (found && !lease.owns(found)) throw heldError(name, found.value);
   signal.throwIfAborted();
-  if (!(await lease.acquire(found)))
-    throw new LockHeldError(`The lock "${name}" was just acquired by another client`);
+  if (!(await lease.acquire(found))) throw lostRaceError(name);
 }
+
+/**
+ * Like tryAcquire(), for a lock that is probably free.
+ * @param {string} name
+ * @param {Lease} lease
+ * @param {Limits} limits
+ * @param {boolean} wasJustReleased
+ */
+async function writeFirst(name, lease, { deadline, signal }, wasJustReleased) {
+  signal.throwIfAborted();
+  const timeout = Math.max(BLIND_TIMEOUT.min, Math.min(deadline - now(), BLIND_TIMEOUT.max));
+  const hasWon = await lease.acquire(undefined, { timeout }).catch(() => undefined);
+  if (hasWon === false && wasJustReleased && now() < deadline) throw lostRaceError(name);
+  // The read names the holder, finds a write that was not confirmed, or shows an outage.
+  if (!hasWon) await tryAcquire(name, lease, signal);
+}
+
+/** @param {string} name */
+const lostRaceError = (name) =>
+  new LockHeldError(`The lock "${name}" was just acquired by another client`);
 
 /**
  * @param {string} name

@@ -420,7 +420,7 @@ test('a rejected call is repeated once, and only with another token', async (t) 
 test('a lock is renewed and released while all connections are busy', async (t) => {
   stopClock(t);
   t.mock.method(Date, 'now', () => 1_800_000_000_000);
-  const node = await mock(t, MISSING, ([{ key }]) => (key === 'busy' ? 'hang' : 'ok'));
+  const node = await mock(t, ([{ key }]) => (key === 'busy' ? 'hang' : 'ok'));
   const kv = connect(t, [node], { connections: 1, waitQueue: 0 });
   const lock = await kv.lock('report', { lease: 1000 });
   const controller = new AbortController();

@@ -381,14 +381,14 @@ test('no error shows a token', async (t) => {
 });
 
 test('a lock is lost when its lease cannot be renewed', async (t) => {
-  const node = await mock(t, problem(404, 'not_found'), 'ok', 'hang');
+  const node = await mock(t, 'ok', 'hang');
   const pass = stopBothClocks(t);
   const lock = await connect(t, [node]).lock('report', { lease: 1000, margin: 7000 });
-  await until(() => node.items.length > 2);
+  await until(() => node.items.length > 1);
   pass(1000);
   assert.match(await lock.lost(), /not renewed in time/);
   assert(!lock.isHeld() && lock.signal.aborted);
-  assert.deepEqual([node.items[1].ttl, node.items[1].ifNoneMatch, node.items[2].ifMatch], ['8000ms', '*', 'e']);
+  assert.deepEqual([node.items[0].ttl, node.items[0].ifNoneMatch, node.items[1].ifMatch], ['8000ms', '*', 'e']);
 });
 
 test('a renewal without an id leaves a node that hangs, well within the lease', async (t) => {
@@ -413,7 +413,7 @@ test('a client that keeps a lock busy pauses after three seconds', async (t) => 
   const pause = timers.mock.calls.filter(({ arguments: [, delay] }) => delay === 600).at(-1);
   clearTimeout(pause?.result);
   await assert.rejects(kv.lock('report', { signal: AbortSignal.timeout(100) }), { name: 'TimeoutError' });
-  assert.equal(node.items.length, 6);
+  assert.equal(node.items.length, 4);
   pause?.arguments[0]();
   assert((await kv.lock('report', { maxWait: Infinity, signal: AbortSignal.timeout(10_000) })).isHeld());
 });

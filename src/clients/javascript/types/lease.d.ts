@@ -10,6 +10,8 @@
  */
 /** Timers stand still while the machine sleeps, so the clocks are read at least this often. */
 export const CHECK_INTERVAL: 500;
+/** The longest TTL for which an unowned lock is risked, and how long its removal is retried. */
+export const MAX_BLIND_TTL: 60000;
 /** One contender's requests to acquire, renew and release a lease. */
 export class Lease {
     /**
@@ -35,6 +37,8 @@ export class Lease {
     duration: number;
     atLeast: number;
     ttl: number;
+    /** Whether a write of this contender was or may have been applied. */
+    get mayBeWritten(): boolean;
     remaining(): number;
     /**
      * The fields tell a pending entry from the result that replaces it, which has the same id.
@@ -45,8 +49,11 @@ export class Lease {
      * Makes one attempt, and returns false if another contender was faster. It takes no signal,
      * because a release needs the write's result.
      * @param {Entry | undefined} found the key's entry, which must be this contender's own
+     * @param {{ timeout?: number }} [options]
      */
-    acquire(found: Entry | undefined): Promise<boolean>;
+    acquire(found: Entry | undefined, options?: {
+        timeout?: number;
+    }): Promise<boolean>;
     /**
      * Renews the lease until the signal aborts, the lease runs out, or the key is lost.
      * @param {AbortSignal} signal
@@ -55,6 +62,8 @@ export class Lease {
     keepRenewing(signal: AbortSignal): Promise<string | undefined>;
     /** A failure is only logged, because the key then expires. */
     release(): Promise<void>;
+    /** Undoes an acquisition that has failed. In an outage, this goes on in the background. */
+    abandon(until?: number): Promise<void>;
     /** @param {DispatchOptions} options */
     read(options: DispatchOptions): Promise<Entry<any> | undefined>;
     #private;

@@ -12,6 +12,7 @@ export namespace POLL_BACKOFF {
     let initial: number;
     let max: number;
 }
+/** @typedef {{ deadline: number, signal: AbortSignal, readsFirst: boolean }} Limits */
 /** How one client's callers wait for locks. */
 export class Locks {
     /** @param {import('./dispatcher.js').Dispatcher} dispatcher */
@@ -20,7 +21,9 @@ export class Locks {
      * @param {string} name
      * @param {LockOptions} options
      */
-    acquire(name: string, options: LockOptions): Promise<FencedLock>;
+    acquire(name: string, options: LockOptions, { readsFirst }?: {
+        readsFirst?: boolean | undefined;
+    }): Promise<FencedLock>;
     #private;
 }
 export type LockOptions = {
@@ -48,5 +51,10 @@ export type LockOptions = {
      * ends the wait
      */
     signal?: AbortSignal | undefined;
+};
+export type Limits = {
+    deadline: number;
+    signal: AbortSignal;
+    readsFirst: boolean;
 };
 import { FencedLock } from './lock.js';

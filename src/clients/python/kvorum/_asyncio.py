@@ -424,28 +424,27 @@ class AsyncKvorum:
             at_least: How long the lock stays taken even if it is released earlier.
             holder: The description that others see. By default, the process and the host.
         """
-
-        async def acquire() -> AsyncFencedLock:
-            session = self._session()
-            lost: asyncio.Future[str] = asyncio.get_running_loop().create_future()
-            acquisition = Lease(
-                session,
+        return Opening(
+            lambda: self._acquire(
                 name,
                 max_wait=max_wait,
                 lease=lease,
                 margin=margin,
                 at_least=at_least,
                 holder=holder,
-                on_lost=lost.set_result,
             )
-            try:
-                await acquisition.acquire()
-            except BaseException as error:
-                await acquisition.abandon(session, error)
-                raise
-            return AsyncFencedLock(acquisition, lost, session)
+        )
 
-        return Opening(acquire)
+    async def _acquire(self, name: str, **options: Any) -> AsyncFencedLock:
+        session = self._session()
+        lost: asyncio.Future[str] = asyncio.get_running_loop().create_future()
+        lease = Lease(session, name, on_lost=lost.set_result, **options)
+        try:
+            await lease.acquire()
+        except BaseException as error:
+            await lease.abandon(session, error)
+            raise
+        return AsyncFencedLock(lease, lost, session)
 
     async def try_lock(
         self,
@@ -459,13 +458,14 @@ class AsyncKvorum:
     ) -> AsyncFencedLock | None:
         """Like lock(), but returns None if the lock is held, and by default does not wait."""
         try:
-            return await self.lock(
+            return await self._acquire(
                 name,
                 max_wait=max_wait,
                 lease=lease,
                 margin=margin,
                 at_least=at_least,
                 holder=holder,
+                reads_first=True,
             )
         except LockHeldError:
             return None

@@ -470,6 +470,7 @@ class Kvorum:
                 margin=margin,
                 at_least=at_least,
                 holder=holder,
+                reads_first=True,
                 is_scoped=is_called_by_with_statement(),
             )
         except LockHeldError:

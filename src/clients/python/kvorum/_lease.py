@@ -13,6 +13,7 @@ import uuid
 import weakref
 from collections.abc import Callable
 from contextlib import suppress
+from functools import partial
 
 from ._deadline import Deadline
 from ._errors import (
@@ -42,6 +43,12 @@ _CHECK_INTERVAL = 0.5
 _MAX_RELEASE_ATTEMPTS = 3
 # An abandoned write can take the lock after the release has looked for it.
 _RECHECK_PAUSES = (0.05, 0.2, 0.75)
+# A write without a read may hang in an outage. These limits make it fit into the wait.
+_MIN_BLIND_TIMEOUT = 1
+_MAX_BLIND_TIMEOUT = 2
+# The longest TTL for which an unowned lock is risked, and how long its removal is retried.
+_MAX_BLIND_TTL = 60
+_CLEANUP_RETRY_PAUSE = 1
 
 
 class Lease:
@@ -65,6 +72,7 @@ class Lease:
         holder: str | None,
         on_lost: Callable[[str], None],
         client: object = None,
+        reads_first: bool = False,
     ) -> None:
         if not isinstance(name, str):
             raise TypeError(f"The name of a lock must be a str, got {type(name).__name__}")
@@ -83,6 +91,7 @@ class Lease:
             holder = f"process {os.getpid()} on {socket.gethostname()}"
         self._holder = str(holder)
         self._on_lost = on_lost
+        self._reads_first = reads_first
         # A blocking client that is garbage-collected would end the renewals.
         self._client = client
 
@@ -93,6 +102,7 @@ class Lease:
         self._use = session.lock_use[self._key]
         self._owner: weakref.ref[object] | None = None
         self._may_own_key = False
+        self._is_blind_write_in_doubt = False
         self._etag: str | None = None
         self._expires_at = 0.0
         self._leaps = LeapDetector()
@@ -157,7 +167,9 @@ class Lease:
                     await self._try_to_free_key(session)
 
         self._close()
-        if self._may_own_key:
+        if self._is_blind_write_in_doubt and isinstance(cause, UnavailableError):
+            session.runtime.spawn(self._free_after_outage, name="kvorum-cleanup")
+        elif self._may_own_key:
             await session.clean_up(lambda: self._try_to_free_key(session), cause, then=recheck)
 
     def _value(self, *, renewed: bool) -> Json:
@@ -172,21 +184,69 @@ class Lease:
     # Acquisition
 
     async def _poll(self, deadline: float) -> None:
+        watches = self._session.lock_watches
+        # A caller whose time is up may be out of turn, and must not disturb the first.
+        watch = watches.get(self._key) if now() < deadline else None
+        pause = watch.begin() if watch else 0
         for attempt in itertools.count():
+            is_race = False
+            if watch and pause:
+                is_race = await watch.await_turn(pause, deadline)
+            else:
+                await self._session.runtime.sleep(min(pause, deadline - now()))
+            if watch and watch.pacing.passed:
+                self._use.busy_since = now()
             await self._let_others_in(deadline)
-            is_new_turn = now() >= self._use.released_at + _PAUSE
+            started_at = now()
+            is_new_turn = started_at >= self._use.released_at + _PAUSE
+            was_just_released = bool(watch and is_race and watch.pacing.was_just_released())
+            is_blind = (is_race or not attempt) and self._may_skip_read(deadline, was_just_released)
             try:
-                await self._session.admit(self._take)
+                write_first = partial(self._write_first, deadline, was_just_released)
+                await self._session.admit(write_first if is_blind else self._take)
+                break
             except KvorumError as error:
                 is_final = isinstance(error, RejectedError) and error.code != "level_not_reached"
                 if is_final or now() >= deadline:
                     raise
-            else:
-                if is_new_turn:
-                    self._use.busy_since = now()
-                return
+                watch = watches.open(self._key) if isinstance(error, LockHeldError) else None
+            if watch and is_race:
+                watch.pacing.lost(now() - started_at)
             pause = backoff(attempt, first=0.01, longest=0.25)
-            await self._session.runtime.sleep(min(pause, deadline - now()))
+        if is_new_turn:
+            self._use.busy_since = now()
+        if watch:
+            watch.pacing.won(now() - started_at, (self.token >> 16) / 1000, was_refused=attempt > 0)
+
+    def _may_skip_read(self, deadline: float, was_just_released: bool) -> bool:
+        """In an outage a read fails harmlessly, whereas a write may take a lock that nobody uses.
+
+        A release that was just seen shows as well as a read that the cluster works.
+        """
+        if self._may_own_key:
+            return False
+        if was_just_released:
+            return now() < deadline
+        return (
+            not self._reads_first
+            # A write gets past a node that hangs only if it may be retried.
+            and self._session.settings.retry_writes
+            and deadline - now() >= _MIN_BLIND_TIMEOUT
+            and not self._at_least
+            and self._duration + self._margin <= _MAX_BLIND_TTL
+        )
+
+    async def _write_first(self, deadline: float, was_just_released: bool) -> None:
+        timeout = max(_MIN_BLIND_TIMEOUT, min(deadline - now(), _MAX_BLIND_TIMEOUT))
+        try:
+            await self._claim(None, min(timeout, self._session.settings.timeout))
+            return
+        except KvorumError as error:
+            if isinstance(error, LockHeldError) and was_just_released and now() < deadline:
+                raise
+            self._is_blind_write_in_doubt = isinstance(error, UnknownOutcomeError)
+        # The read names the holder, finds a write that was not confirmed, or shows an outage.
+        await self._take()
 
     async def _let_others_in(self, deadline: float) -> None:
         if self._use.released_at > self._use.busy_since + _LONGEST_TURN:
@@ -197,7 +257,9 @@ class Lease:
         return await self._session.execute(self._read_operation(), self._session.settings.timeout)
 
     async def _take(self) -> None:
-        found = await self._read()
+        await self._claim(await self._read(), self._session.settings.timeout)
+
+    async def _claim(self, found: Entry | None, timeout: float) -> None:
         value = self._value(renewed=False)
         ttl = max(self._duration + self._margin, self._at_least)
         if not found:
@@ -213,7 +275,7 @@ class Lease:
         self._may_own_key = True
         expires_at = now() + self._duration
         try:
-            written = await self._session.execute(put, self._session.settings.timeout)
+            written = await self._session.execute(put, timeout)
         except KvorumError as error:
             self._may_own_key = was_in_doubt or isinstance(error, UnknownOutcomeError)
             if isinstance(error, ConditionFailedError):
@@ -339,6 +401,18 @@ class Lease:
         if self._session.transport.is_inherited:
             self._may_own_key = False
         self._wake_renewer()
+
+    async def _free_after_outage(self) -> None:
+        """Unlike other cleanups, this one does not delay close()."""
+        until = now() + _MAX_BLIND_TTL
+        while now() < until and not self._session.transport.is_stopped:
+            try:
+                if not await self._free_key(self._session):
+                    return
+            except RejectedError:
+                return
+            except KvorumError:
+                await self._session.runtime.sleep(_CLEANUP_RETRY_PAUSE)
 
     async def _try_to_free_key(self, session: Session) -> None:
         try:

@@ -78,6 +78,7 @@ class Once(Lease):
             at_least=0,
             holder=holder,
             on_lost=lambda _: None,
+            reads_first=True,
         )
         if max_wait is None:
             self._max_wait = self._duration + self._margin + _TAKEOVER_TIME

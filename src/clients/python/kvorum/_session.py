@@ -13,6 +13,7 @@ from ._deadline import Deadline, align_deadlines
 from ._errors import KvorumError, closed_error
 from ._fairness import LockUse, OnceCallers, RecentKeys, Turns, UpdatePacing
 from ._key_order import KeyOrder
+from ._lock_watch import LockWatches
 from ._operations import Operation, outcome_of
 from ._request import Request
 from ._runtime import Condition, Runtime, Work
@@ -44,6 +45,7 @@ class Session:
         self.update_pacing = RecentKeys(self.transport, UpdatePacing)
         self.lock_turns = Turns(self.transport)
         self.lock_use = RecentKeys(self.transport, LockUse)
+        self.lock_watches = LockWatches(self.transport, self.stream_monitor)
         self.once_callers: WeakValueDictionary[str, OnceCallers] = WeakValueDictionary()
         self.spare_renewer = SpareRenewer(self.transport)
         self._admission = Admission(settings.connections + settings.wait_queue)

@@ -1,7 +1,7 @@
 package io.kvorum.recipe;
 
 import io.kvorum.client.ConflictException;
-import io.kvorum.client.GetResult;
+import io.kvorum.client.PutResult;
 import io.kvorum.client.UnknownOutcomeException;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.port.Scheduler;
@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Tries to acquire a lock or an idempotency key until the wait is over. A lease begins only with an acknowledged write. If a write with an
@@ -23,11 +24,30 @@ final class Acquisition {
     /** Attempts allowed after the wait while the key may be ours. Without them, everyone could wait for a lock that nobody uses. */
     private static final int EXTRA_ATTEMPTS = 2;
 
+    /** A write without a read may hang in an outage. It gets between these times, so that it fits into the wait. */
+    private static final long SHORTEST_BLIND_WRITE_MILLIS = 1000;
+
+    private static final long LONGEST_BLIND_WRITE_MILLIS = 2000;
+
+    /** The longest TTL for which an unowned lock is risked, and how long its removal is retried. */
+    private static final Duration LONGEST_BLIND_TTL = Duration.ofMinutes(1);
+
+    private static final long CLEANUP_RETRY_MILLIS = 1000;
+
+    /** What is known of the key when an attempt begins. */
+    enum Hint {
+        NONE,
+        PROBABLY_FREE,
+        /** A watch has just shown the key free, which is as good as a read. */
+        JUST_RELEASED
+    }
+
     private final Loop loop;
     private final LeasedKey key;
     private final LockOptions options;
     private final Consumer<Throwable> whenRefused;
     private final LongSupplier pauseWhileHeld;
+    private final Supplier<Hint> hints;
     private final long startNanos;
     private final Promise<Lease> result = Promise.promise();
 
@@ -39,19 +59,39 @@ final class Acquisition {
     private int extraAttempts;
     private boolean cancelled;
 
+    /** Whether a write without a read has an unknown outcome. The wait does not outlast an outage for that. */
+    private boolean blindWriteInDoubt;
+
+    /** An acquisition that reads before every write. */
+    Acquisition(Loop loop, LeasedKey key, Consumer<Throwable> whenRefused, LongSupplier pauseWhileHeld) {
+        this(loop, key, whenRefused, pauseWhileHeld, () -> Hint.NONE);
+    }
+
     /**
      * Starts the clock for the wait.
      *
      * @param whenRefused receives the failure of each attempt
      * @param pauseWhileHeld supplies the minimum pause before a retry, each time the lock is found held
+     * @param hints is called once at the start of each attempt
      */
-    Acquisition(Loop loop, LeasedKey key, Consumer<Throwable> whenRefused, LongSupplier pauseWhileHeld) {
+    Acquisition(
+            Loop loop,
+            LeasedKey key,
+            Consumer<Throwable> whenRefused,
+            LongSupplier pauseWhileHeld,
+            Supplier<Hint> hints) {
         this.loop = loop;
         this.key = key;
         this.options = key.options;
         this.whenRefused = whenRefused;
         this.pauseWhileHeld = pauseWhileHeld;
+        this.hints = hints;
         this.startNanos = loop.clock().nanoTime();
+        result.future().onFailure(any -> {
+            if (blindWriteInDoubt) {
+                freeAfterOutage(loop.clock().nanoTime() + LONGEST_BLIND_TTL.toNanos());
+            }
+        });
     }
 
     Future<Lease> result() {
@@ -85,6 +125,11 @@ final class Acquisition {
         }
     }
 
+    /** Lets {@link #wakeIn} move the first attempt, because a watch shows that others use the lock. */
+    void assumeHeld() {
+        foundHeld = true;
+    }
+
     /** Ends a wait in which the cluster was never asked. */
     void giveUp(Throwable reason) {
         result.fail(reason);
@@ -105,16 +150,57 @@ final class Acquisition {
     void ask() {
         asking = true;
         // Start inside a future, because a thrown exception would leave the queued waiters waiting forever.
-        Future.succeededFuture()
-                .compose(now -> key.read(null))
-                .compose(this::take)
-                .onComplete(result::complete, this::failed);
+        Future.succeededFuture().compose(now -> attempt(hints.get())).onComplete(result::complete, this::failed);
     }
 
-    private Future<Lease> take(GetResult read) {
+    private Future<Lease> attempt(Hint hint) {
+        if (!maySkipRead(hint)) {
+            return readAndTake();
+        }
+        long millis = Math.max(SHORTEST_BLIND_WRITE_MILLIS, Math.min(leftMillis(), LONGEST_BLIND_WRITE_MILLIS));
+        return lease(() -> key.claimIfAbsent(Duration.ofMillis(millis))).recover(failure -> {
+            boolean lostRace = failure instanceof LockHeldException && hint == Hint.JUST_RELEASED;
+            if (failure instanceof TimeoutException || (lostRace && leftMillis() > 0)) {
+                return Future.failedFuture(failure);
+            }
+            // The read names the holder, finds a write that was not confirmed, or shows an outage.
+            blindWriteInDoubt = failure instanceof UnknownOutcomeException;
+            return readAndTake();
+        });
+    }
+
+    /** In an outage a read fails harmlessly, whereas a write may take a lock that nobody uses. */
+    private boolean maySkipRead(Hint hint) {
+        if (mayBeOurs || blindWriteInDoubt) {
+            return false;
+        }
+        return switch (hint) {
+            case NONE -> false;
+            case JUST_RELEASED -> leftMillis() > 0;
+            case PROBABLY_FREE ->
+                !options.readFirst()
+                        && leftMillis() >= SHORTEST_BLIND_WRITE_MILLIS
+                        && options.atLeast().isZero()
+                        && options.lease().plus(options.margin()).compareTo(LONGEST_BLIND_TTL) <= 0;
+        };
+    }
+
+    private void freeAfterOutage(long untilNanos) {
+        key.free().onFailure(failure -> {
+            if (Retries.isTransient(failure) && loop.clock().nanoTime() - untilNanos < 0) {
+                loop.scheduler().after(CLEANUP_RETRY_MILLIS, () -> freeAfterOutage(untilNanos));
+            }
+        });
+    }
+
+    private Future<Lease> readAndTake() {
+        return key.read(null).compose(read -> lease(() -> key.take(read)));
+    }
+
+    private Future<Lease> lease(Supplier<Future<PutResult>> write) {
         long sentNanos = loop.clock().nanoTime();
         LeapDetector leaps = new LeapDetector(loop.clock());
-        return key.take(read).compose(written -> {
+        return write.get().compose(written -> {
             Lease lease = new Lease(loop, key, options, written, sentNanos, leaps);
             if (options.renew() && (!lease.isHeld() || written.etag() == null)) {
                 return Future.failedFuture(new TimeoutException(

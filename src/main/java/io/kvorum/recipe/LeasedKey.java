@@ -49,6 +49,12 @@ abstract class LeasedKey {
         return write(ours(false), ifUnchanged(read).ttl(ttl(options.lease(), options.atLeast())));
     }
 
+    /** Writes this contender's lease if the key has no value. */
+    Future<PutResult> claimIfAbsent(Duration timeout) {
+        PutOptions ifAbsent = PutOptions.DEFAULT.ifAbsent().timeout(timeout);
+        return write(ours(false), ifAbsent.ttl(ttl(options.lease(), options.atLeast())));
+    }
+
     static PutOptions ifUnchanged(GetResult read) {
         return read.found() ? PutOptions.DEFAULT.ifMatch(read.etag()) : PutOptions.DEFAULT.ifAbsent();
     }

@@ -9,6 +9,7 @@ import io.kvorum.runtime.PlainJson;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
@@ -38,10 +39,18 @@ final class LockKey extends LeasedKey {
         if (read.found() && !isOurs(read)) {
             return held(describeState(read));
         }
-        return claim(read)
-                .recover(failure -> failure instanceof ConditionFailedException
-                        ? held("was just acquired by another client")
-                        : Future.failedFuture(failure));
+        return claim(read).recover(this::explain);
+    }
+
+    @Override
+    Future<PutResult> claimIfAbsent(Duration timeout) {
+        return super.claimIfAbsent(timeout).recover(this::explain);
+    }
+
+    private Future<PutResult> explain(Throwable failure) {
+        return failure instanceof ConditionFailedException
+                ? held("was just acquired by another client")
+                : Future.failedFuture(failure);
     }
 
     private String describeState(GetResult read) {

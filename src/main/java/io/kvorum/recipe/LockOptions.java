@@ -8,7 +8,7 @@ import java.util.Objects;
 public final class LockOptions {
     /** A lease of 20 s, a wait of 10 s and a margin of 10 s. */
     public static final LockOptions DEFAULT =
-            new LockOptions(Duration.ofSeconds(20), null, Duration.ofSeconds(10), thisProcess(), Duration.ZERO, true);
+            new LockOptions(Duration.ofSeconds(20), null, Duration.ofSeconds(10), thisProcess(), Duration.ZERO, true, false);
 
     private static final Duration DEFAULT_WAIT = Duration.ofSeconds(10);
     private static final Duration LONGEST = Duration.ofDays(365);
@@ -22,15 +22,17 @@ public final class LockOptions {
     private final String holder;
     private final Duration atLeast;
     private final boolean renew;
+    private final boolean readFirst;
 
     private LockOptions(
-            Duration lease, Duration maxWait, Duration margin, String holder, Duration atLeast, boolean renew) {
+            Duration lease, Duration maxWait, Duration margin, String holder, Duration atLeast, boolean renew, boolean readFirst) {
         this.lease = lease;
         this.maxWait = maxWait;
         this.margin = margin;
         this.holder = holder;
         this.atLeast = atLeast;
         this.renew = renew;
+        this.readFirst = readFirst;
     }
 
     /**
@@ -54,7 +56,7 @@ public final class LockOptions {
      *     minimum is 1 ms
      */
     public LockOptions lease(Duration time) {
-        return new LockOptions(checkedLease(time, renew), maxWait, margin, holder, atLeast, renew);
+        return new LockOptions(checkedLease(time, renew), maxWait, margin, holder, atLeast, renew, readFirst);
     }
 
     /**
@@ -77,7 +79,7 @@ public final class LockOptions {
         if (time.isNegative()) {
             throw new IllegalArgumentException("The maximum wait time must not be negative, got " + text(time));
         }
-        return new LockOptions(lease, time, margin, holder, atLeast, renew);
+        return new LockOptions(lease, time, margin, holder, atLeast, renew, readFirst);
     }
 
     /**
@@ -94,7 +96,7 @@ public final class LockOptions {
      * @throws IllegalArgumentException if it is not between 0 and 365 days
      */
     public LockOptions margin(Duration time) {
-        return new LockOptions(lease, maxWait, within("Lock margin", time, Duration.ZERO), holder, atLeast, renew);
+        return new LockOptions(lease, maxWait, within("Lock margin", time, Duration.ZERO), holder, atLeast, renew, readFirst);
     }
 
     /**
@@ -107,7 +109,7 @@ public final class LockOptions {
 
     /** Sets {@link #holder()}. */
     public LockOptions holder(String text) {
-        return new LockOptions(lease, maxWait, margin, Objects.requireNonNull(text, "holder"), atLeast, renew);
+        return new LockOptions(lease, maxWait, margin, Objects.requireNonNull(text, "holder"), atLeast, renew, readFirst);
     }
 
     /**
@@ -126,7 +128,7 @@ public final class LockOptions {
      */
     public LockOptions atLeast(Duration time) {
         return new LockOptions(
-                lease, maxWait, margin, holder, within("The minimum hold time", time, Duration.ZERO), renew);
+                lease, maxWait, margin, holder, within("The minimum hold time", time, Duration.ZERO), renew, readFirst);
     }
 
     /**
@@ -143,7 +145,19 @@ public final class LockOptions {
      * @throws IllegalArgumentException if renewal is enabled and the lease is below 1 second
      */
     public LockOptions renew(boolean inBackground) {
-        return new LockOptions(checkedLease(lease, inBackground), maxWait, margin, holder, atLeast, inBackground);
+        return new LockOptions(checkedLease(lease, inBackground), maxWait, margin, holder, atLeast, inBackground, readFirst);
+    }
+
+    boolean readFirst() {
+        return readFirst;
+    }
+
+    /**
+     * Sets whether even a caller that waits reads the key before its first write. That is slower, but a call that begins
+     * in an outage then cannot leave an unowned lock.
+     */
+    public LockOptions readFirst(boolean always) {
+        return new LockOptions(lease, maxWait, margin, holder, atLeast, renew, always);
     }
 
     private static Duration checkedLease(Duration time, boolean renewed) {

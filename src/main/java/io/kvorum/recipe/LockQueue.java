@@ -23,6 +23,9 @@ final class LockQueue {
     /** Long enough for a waiting program that polls to read the key once, and to write it. */
     static final long PAUSE_MILLIS = Loop.LONGEST_BACKOFF_MILLIS + 100;
 
+    /** A caller that returns this soon after its release continues the turn, because others have had no time to get in. */
+    static final long RETURN_MILLIS = 5;
+
     /** A timer for a wait without a limit would overflow. */
     private static final long LONGEST_TIMER_MILLIS = TimeUnit.DAYS.toMillis(36_500);
 
@@ -49,13 +52,14 @@ final class LockQueue {
     private Long turnStartNanos;
 
     private long pauseEndNanos;
+    private Scheduler.Cancellable leaving = () -> {};
 
     /** @param whenUnused runs when nobody waits for the lock or holds it any more */
-    LockQueue(Loop loop, String name, Supplier<LockWatch> watch, Runnable whenUnused) {
+    LockQueue(Loop loop, String name, Supplier<LockWatch> watch, Supplier<LockWatch> openWatch, Runnable whenUnused) {
         this.loop = loop;
         this.name = name;
         this.whenUnused = whenUnused;
-        this.wakeups = new Wakeups(loop, watch, millis -> first.wakeIn(Math.max(millis, pauseLeftMillis())));
+        this.wakeups = new Wakeups(loop, watch, openWatch, this::wakeFirstIn);
         this.pauseEndNanos = loop.clock().nanoTime();
     }
 
@@ -65,7 +69,8 @@ final class LockQueue {
 
     /** @param cancelled ends the wait when it succeeds; see {@link Acquisition#cancel} */
     Future<Lease> take(LockOptions options, Future<Void> cancelled) {
-        Acquisition waiter = new Acquisition(loop, new LockKey(loop, name, options), this::refused, wakeups::refused);
+        leaving.cancel();
+        Acquisition waiter = new Acquisition(loop, new LockKey(loop, name, options), this::refused, wakeups::refused, wakeups::attempt);
         if (first == null) {
             makeFirst(waiter);
         } else {
@@ -93,8 +98,21 @@ final class LockQueue {
 
     private void makeFirst(Acquisition waiter) {
         first = waiter;
-        // A local holder wakes the waiter on release. The waiter still polls, because someone may delete the key.
-        waiter.askIn(holder == null ? pauseLeftMillis() : Loop.LONGEST_BACKOFF_MILLIS);
+        if (holder != null) {
+            // A local holder wakes the waiter on release. The waiter still polls, because someone may delete the key.
+            waiter.askIn(Loop.LONGEST_BACKOFF_MILLIS);
+            return;
+        }
+        long delayMillis = wakeups.begin();
+        if (delayMillis > 0) {
+            waiter.assumeHeld();
+        }
+        waiter.askIn(Math.max(delayMillis, pauseLeftMillis()));
+    }
+
+    /** Overdue waiters need the result of an attempt, so the watch must not put it off. */
+    private void wakeFirstIn(long millis) {
+        first.wakeIn(Math.max(overdue.isEmpty() ? millis : 0, pauseLeftMillis()));
     }
 
     private long pauseLeftMillis() {
@@ -117,9 +135,9 @@ final class LockQueue {
     }
 
     private void taken(Lease lease, LockOptions options) {
-        wakeups.taken();
+        boolean passed = wakeups.taken(lease);
         holder = lease;
-        if (turnStartNanos == null) {
+        if (turnStartNanos == null || passed) {
             turnStartNanos = loop.clock().nanoTime();
         }
         blockedBy(new LockHeldException(name, options.holder()));
@@ -136,10 +154,10 @@ final class LockQueue {
         long nowNanos = loop.clock().nanoTime();
         if (TimeUnit.NANOSECONDS.toMillis(nowNanos - turnStartNanos) >= LONGEST_TURN_MILLIS) {
             turnStartNanos = null;
-            pauseEndNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
+            pauseEndNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(first == null ? LockPacing.PAUSE : PAUSE_MILLIS);
         }
         if (first == null) {
-            whenUnused.run();
+            leaving = loop.scheduler().after(RETURN_MILLIS, whenUnused);
         } else {
             makeFirst(first);
         }
@@ -164,6 +182,7 @@ final class LockQueue {
     private void timeOut(Acquisition waiter) {
         if (obstacle == null) {
             overdue.add(waiter);
+            wakeFirstIn(0);
         } else {
             behind.remove(waiter);
             waiter.giveUp(obstacle);

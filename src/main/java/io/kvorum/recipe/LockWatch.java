@@ -22,7 +22,10 @@ final class LockWatch {
     private final IntSupplier locksOfClient;
     private final Runnable whenClosed;
     private final List<Runnable> listeners = new ArrayList<>();
-    private final ContentionWindow contention;
+    private final LockPacing pacing;
+
+    /** The state at the last event. */
+    private HeldKeys.State shown;
 
     private Scheduler.Cancellable closing = () -> {};
 
@@ -32,17 +35,30 @@ final class LockWatch {
         this.keys = keys;
         this.locksOfClient = locksOfClient;
         this.whenClosed = whenClosed;
-        this.contention = new ContentionWindow(loop.entropy());
-        keys.add(key, () -> List.copyOf(listeners).forEach(Runnable::run));
+        this.pacing = new LockPacing(loop);
+        this.shown = keys.state(key);
+        keys.add(key, this::changed);
+    }
+
+    private void changed() {
+        // Free twice in a row means that the watch has skipped a short hold.
+        if (shown == HeldKeys.State.FREE) {
+            pacing.acquired();
+        }
+        shown = state();
+        if (shown == HeldKeys.State.FREE) {
+            pacing.released();
+        }
+        List.copyOf(listeners).forEach(Runnable::run);
     }
 
     HeldKeys.State state() {
         return keys.state(key);
     }
 
-    /** The lock's contention window, which is kept here because it must outlast a single wait. */
-    ContentionWindow contention() {
-        return contention;
+    /** The lock's pacing, which is kept here because it must outlast a single wait. */
+    LockPacing pacing() {
+        return pacing;
     }
 
     /** A random delay until the next poll, for a caller that relies on this watch. */

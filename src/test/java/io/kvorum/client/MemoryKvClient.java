@@ -80,6 +80,11 @@ public final class MemoryKvClient implements KvClient {
         written = HybridTimestamp.ZERO;
     }
 
+    /** The failure of a request that no node has taken. */
+    public static UnavailableException outage() {
+        return new UnavailableException(Failure.of(FailureCode.UNAVAILABLE, "The test wants it so"));
+    }
+
     private String etag() {
         return value == null ? null : "n:" + written.packed();
     }

@@ -34,7 +34,7 @@ class LockQueueTest {
     private LockQueue queue(KvClient client, Runnable whenUnused) {
         Loop loop = new Loop(client, time.clock(), time.scheduler(), random::nextLong);
         LockWatches refused = new LockWatches(loop, () -> {});
-        return new LockQueue(loop, "job", () -> refused.of("job"), whenUnused);
+        return new LockQueue(loop, "job", () -> refused.of("job"), () -> refused.ifOpen("job"), whenUnused);
     }
 
     private KvClient counting() {
@@ -56,7 +56,7 @@ class LockQueueTest {
     }
 
     @Test
-    void waiters_get_the_lock_in_order_without_delay_for_three_requests_each() {
+    void waiters_get_the_lock_in_order_without_delay_for_two_requests_each() {
         List<Integer> served = new ArrayList<>();
         IntStream.range(0, 2000).forEach(number -> take(queue, FOR_EVER).onSuccess(lease -> {
             served.add(number);
@@ -64,7 +64,8 @@ class LockQueueTest {
         }));
         time.runDue();
         assertThat(served).isEqualTo(IntStream.range(0, 2000).boxed().toList());
-        assertThat(requests).isEqualTo(3 * 2000);
+        assertThat(requests).isEqualTo(2 * 2000);
+        time.advance(LockQueue.RETURN_MILLIS);
         assertThat(timesUnused).isOne();
         assertThat(time.pendingTimers()).isZero();
     }

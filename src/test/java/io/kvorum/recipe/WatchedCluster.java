@@ -39,6 +39,12 @@ final class WatchedCluster implements KvClient {
     final List<Stream> streams = new ArrayList<>();
     Watching watching = Watching.WORKS;
     int requests;
+    boolean failsReads;
+
+    private boolean inCloud;
+
+    /** Until when the writes that have arrived keep the nodes busy. */
+    private long busyUntilMillis;
 
     private final Random random = new Random(Seeds.seed());
     private final Map<String, MemoryKvClient> keys = new HashMap<>();
@@ -51,8 +57,18 @@ final class WatchedCluster implements KvClient {
 
         LockQueue queue(String name) {
             return queues.computeIfAbsent(
-                    name, any -> new LockQueue(loop, name, () -> watches.of(name), () -> queues.remove(name)));
+                    name, any -> new LockQueue(loop, name, () -> watches.of(name), () -> watches.ifOpen(name), () -> queues.remove(name)));
         }
+    }
+
+    /**
+     * With 2.4 ms a round trip and 2.3 ms an fsync, a write takes 9 ms and a read 6 ms. Writes run one after another, and a failed
+     * condition holds up the next for 2 ms.
+     */
+    static WatchedCluster inCloud() {
+        WatchedCluster cluster = new WatchedCluster();
+        cluster.inCloud = true;
+        return cluster;
     }
 
     Program program() {
@@ -79,23 +95,35 @@ final class WatchedCluster implements KvClient {
         return Future.future(answer -> hop(() -> apply.get().onComplete(outcome -> hop(() -> answer.handle(outcome)))));
     }
 
+    private <T> Future<T> write(Future<T> applied, WatchEvent.Type type, String key) {
+        long nowMillis = time.clock().wallMillis();
+        busyUntilMillis = Math.max(busyUntilMillis, nowMillis) + (applied.succeeded() ? 4 + random.nextInt(3) : 2);
+        return delayed(applied, busyUntilMillis - nowMillis).onSuccess(any -> tellAll(type, key));
+    }
+
+    private <T> Future<T> delayed(Future<T> outcome, long cloudMillis) {
+        return inCloud
+                ? Future.future(later -> time.scheduler().after(cloudMillis, () -> outcome.onComplete(later)))
+                : outcome;
+    }
+
     private void hop(Runnable arrival) {
         time.scheduler().after(HOP_MILLIS, arrival);
     }
 
     @Override
     public Future<GetResult> get(String key, GetOptions options) {
-        return request(() -> key(key).get(key, options));
+        return request(() -> failsReads ? Future.failedFuture(MemoryKvClient.outage()) : delayed(key(key).get(key, options), 2));
     }
 
     @Override
     public Future<PutResult> put(String key, Value value, PutOptions options) {
-        return request(() -> key(key).put(key, value, options).onSuccess(any -> tellAll(WatchEvent.Type.PUT, key)));
+        return request(() -> write(key(key).put(key, value, options), WatchEvent.Type.PUT, key));
     }
 
     @Override
     public Future<DeleteResult> delete(String key, DeleteOptions options) {
-        return request(() -> key(key).delete(key, options).onSuccess(any -> tellAll(WatchEvent.Type.DELETE, key)));
+        return request(() -> write(key(key).delete(key, options), WatchEvent.Type.DELETE, key));
     }
 
     /** @param key null for an event of no key */

@@ -66,6 +66,6 @@ public final class LockOptions {
     }
 
     io.kvorum.recipe.LockOptions forTryLock() {
-        return setsWait ? options : options.maxWait(Duration.ZERO);
+        return setsWait ? options.readFirst(true) : options.maxWait(Duration.ZERO);
     }
 }

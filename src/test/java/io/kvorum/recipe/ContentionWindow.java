@@ -3,7 +3,8 @@ package io.kvorum.recipe;
 import io.kvorum.port.Entropy;
 
 /**
- * An adaptive random delay before trying a lock that has just become free. All waiting processes learn of a release at once, and their
+ * An adaptive random delay before trying a lock that has just become free, as in the Java clients up to 0.8.0.
+ * All waiting processes learn of a release at once, and their
  * attempts would slow down the winner. Each therefore waits a random time within its window, and skips its attempt if a new holder appears
  * meanwhile. The number of waiters is unknown, so the window grows with each lost race, and shrinks when the lock sits unused.
  */

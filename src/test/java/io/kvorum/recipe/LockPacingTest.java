@@ -1,0 +1,163 @@
+package io.kvorum.recipe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.client.MemoryKvClient.Fault;
+import io.kvorum.client.UnavailableException;
+import io.kvorum.recipe.WatchedCluster.Program;
+import io.kvorum.testing.VirtualTime;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** What locks cost, and how clients share them, in virtual time with the latencies of a cloud. */
+class LockPacingTest {
+    private static final LockOptions PATIENT = LockOptions.DEFAULT.maxWait(Duration.ofDays(1));
+    private static final int SECONDS = 30;
+
+    private final WatchedCluster cluster = WatchedCluster.inCloud();
+    private final VirtualTime time = cluster.time;
+
+    private Future<Lease> take(LockOptions options) {
+        return cluster.program().queue("job").take(options);
+    }
+
+    /** A client that holds the lock for 2 ms, again and again. */
+    private final class Regular {
+        final List<Long> rounds = new ArrayList<>();
+        private long since;
+
+        Regular(long restMillis, Supplier<Future<Lease>> take) {
+            run(restMillis, take);
+        }
+
+        private void run(long restMillis, Supplier<Future<Lease>> take) {
+            since = time.clock().wallMillis();
+            take.get()
+                    .compose(lease -> sleep(2).compose(any -> lease.release()))
+                    .compose(any -> sleep(restMillis))
+                    .onSuccess(any -> {
+                        rounds.add(time.clock().wallMillis() - since);
+                        run(restMillis, take);
+                    });
+        }
+
+        long longestMillis() {
+            return rounds.stream().reduce(time.clock().wallMillis() - since, Math::max);
+        }
+    }
+
+    private Future<Void> sleep(long millis) {
+        return Future.future(woken -> time.scheduler().after(millis, woken::complete));
+    }
+
+    private List<Regular> regulars(int count, long restMillis) {
+        return Stream.generate(cluster::program)
+                .limit(count)
+                .map(program -> new Regular(restMillis, () -> program.queue("job").take(PATIENT)))
+                .toList();
+    }
+
+    @Test
+    void a_free_lock_and_a_hand_over_take_one_write_each() {
+        Lease holder = cluster.await(take(LockOptions.DEFAULT));
+        assertThat(cluster.requests).isOne();
+        Future<Lease> waiter = take(PATIENT);
+        time.advance(100);
+        cluster.requests = 0;
+        holder.release();
+        assertThat(time.runUntil(waiter::succeeded, 20)).isTrue();
+        assertThat(cluster.requests).isEqualTo(2);
+    }
+
+    @Test
+    void eight_clients_take_turns_quickly_and_seldom_collide() {
+        List<Regular> clients = regulars(8, 20);
+        time.advance(SECONDS * 1000L);
+        List<Long> rounds =
+                clients.stream().flatMap(each -> each.rounds.stream()).sorted().toList();
+        assertThat(rounds.size() / SECONDS).isGreaterThanOrEqualTo(34);
+        assertThat(rounds.get(rounds.size() * 99 / 100)).isLessThan(676);
+        assertThat(cluster.requests).isLessThan(5 * rounds.size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,0,1,true", "1,0,1,false", "2,0,1,true", "8,20,2,true", "8,20,2,false", "30,0,1,true", "1,20,7,true", "1,20,7,false"})
+    void clients_of_earlier_releases_and_of_this_one_do_not_starve_each_other(
+            int current, long restMillis, int earlier, boolean polls) {
+        List<Regular> ours = regulars(current, restMillis);
+        List<Regular> theirs = Stream.generate(() -> new EarlierWaiter(cluster.program()))
+                .limit(earlier)
+                .map(waiter -> new Regular(20, () -> polls ? waiter.poll(PATIENT) : waiter.watch(PATIENT)))
+                .toList();
+        time.advance(SECONDS * 1000L);
+        assertThat(current < earlier ? ours : theirs)
+                .extracting(Regular::longestMillis)
+                .allMatch(millis -> millis < LockOptions.DEFAULT.maxWait().toMillis());
+    }
+
+    @Test
+    void a_caller_that_does_not_wait_is_answered_while_the_first_leaves_the_lock_to_others() {
+        Program program = cluster.program();
+        Lease holder = cluster.await(take(PATIENT));
+        Future<Lease> contended = program.queue("job").take(PATIENT);
+        time.advance(100);
+        holder.release();
+        cluster.await(contended);
+        Future<Lease> other = take(PATIENT);
+        time.advance(100);
+        cluster.await(contended.result().release());
+        program.queue("job").take(PATIENT);
+        cluster.await(other);
+        Future<Lease> impatient = program.queue("job").take(PATIENT.maxWait(Duration.ZERO));
+        time.advance(30);
+        assertThat(impatient.cause()).isInstanceOf(LockHeldException.class);
+    }
+
+    static Stream<LockOptions> cautious() {
+        LockOptions waiting = LockOptions.DEFAULT.maxWait(Duration.ofSeconds(5));
+        return Stream.of(
+                waiting.maxWait(Duration.ZERO),
+                waiting.readFirst(true),
+                waiting.atLeast(Duration.ofSeconds(1)),
+                waiting.lease(Duration.ofHours(1)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("cautious")
+    void in_an_outage_nothing_is_written_if_an_unowned_lock_would_be_costly(LockOptions options) {
+        failInOutage(options);
+        assertThat(cluster.key("lock:job").value()).isNull();
+    }
+
+    @Test
+    void a_first_write_that_met_an_outage_is_undone_afterwards() {
+        failInOutage(LockOptions.DEFAULT);
+        assertThat(cluster.key("lock:job").value()).isNotNull();
+        cluster.failsReads = false;
+        time.advance(2000);
+        assertThat(cluster.key("lock:job").value()).isNull();
+        assertThat(time.pendingTimers()).isZero();
+    }
+
+    private void failInOutage(LockOptions options) {
+        cluster.failsReads = true;
+        cluster.key("lock:job").plan(Fault.ANSWER_LOST);
+        Future<Lease> lease = take(options);
+        time.advance(options.maxWait().toMillis() + 20);
+        assertThat(lease.cause()).isInstanceOf(UnavailableException.class);
+    }
+
+    @Test
+    void a_first_write_without_an_answer_is_recognised() {
+        cluster.key("lock:job").plan(Fault.ANSWER_LOST);
+        assertThat(time.runUntil(take(PATIENT)::succeeded, 50)).isTrue();
+    }
+}
