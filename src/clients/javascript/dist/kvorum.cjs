@@ -3068,8 +3068,13 @@ var Lease = class {
       await this.#free();
     } catch (error) {
       if (!isTransient(error)) return this.release();
-      this.#dispatcher.cluster.schedule(CLEANUP_RETRY_DELAY, () => void this.abandon(until));
+      this.abandonLater(until);
     }
+  }
+  /** Like abandon(), but delays neither close() nor the end of the process. */
+  abandonLater(until = now() + MAX_BLIND_TTL) {
+    if (!this.#mayBeWritten) return;
+    this.#dispatcher.cluster.schedule(CLEANUP_RETRY_DELAY, () => void this.abandon(until));
   }
   async #free() {
     if (!this.#mayBeWritten) return;
@@ -3613,6 +3618,7 @@ var LockWatch = class {
   #changed = new Deferred();
   #subscription;
   #onClosed;
+  #removeCloseListener;
   #cancelClose = () => {
   };
   /**
@@ -3625,6 +3631,7 @@ var LockWatch = class {
     const options = { exact: true, state: true, values: false };
     this.#subscription = new Subscription(cluster, key, options);
     this.#onClosed = onClosed;
+    this.#removeCloseListener = onAbort(cluster.signal, () => this.#cancelClose());
     this.#follow().catch(() => this.#show("unknown"));
   }
   /** Begins a wait, and returns how long it should leave the lock to others. */
@@ -3659,6 +3666,7 @@ var LockWatch = class {
   }
   #close() {
     this.#subscription.stop();
+    this.#removeCloseListener();
     this.#onClosed();
   }
   async #follow() {
@@ -3895,7 +3903,8 @@ var Locks = class {
     } catch (error) {
       void this.#dispatcher.track(async () => {
         await Promise.allSettled([attempt]);
-        await lease.abandon();
+        if (error instanceof UnavailableError && !lease.etag) lease.abandonLater();
+        else await lease.abandon();
         turn.leave();
       });
       throw error;

@@ -211,8 +211,14 @@ export class Lease {
       await this.#free();
     } catch (error) {
       if (!isTransient(error)) return this.release();
-      this.#dispatcher.cluster.schedule(CLEANUP_RETRY_DELAY, () => void this.abandon(until));
+      this.abandonLater(until);
     }
+  }
+
+  /** Like abandon(), but delays neither close() nor the end of the process. */
+  abandonLater(until = now() + MAX_BLIND_TTL) {
+    if (!this.#mayBeWritten) return;
+    this.#dispatcher.cluster.schedule(CLEANUP_RETRY_DELAY, () => void this.abandon(until));
   }
 
   async #free() {

@@ -1,5 +1,5 @@
 import { checkDuration, checkType } from './arguments.js';
-import { isTransient, LockHeldError } from './errors.js';
+import { isTransient, LockHeldError, UnavailableError } from './errors.js';
 import { Lease, MAX_BLIND_TTL } from './lease.js';
 import { LockWatch } from './lock-watch.js';
 import { FencedLock } from './lock.js';
@@ -111,7 +111,8 @@ export class Locks {
       // The last attempt may still succeed, and everybody would wait for a lock that nobody uses.
       void this.#dispatcher.track(async () => {
         await Promise.allSettled([attempt]);
-        await lease.abandon();
+        if (error instanceof UnavailableError && !lease.etag) lease.abandonLater();
+        else await lease.abandon();
         turn.leave();
       });
       throw error;

@@ -64,6 +64,8 @@ export class Lease {
     release(): Promise<void>;
     /** Undoes an acquisition that has failed. In an outage, this goes on in the background. */
     abandon(until?: number): Promise<void>;
+    /** Like abandon(), but delays neither close() nor the end of the process. */
+    abandonLater(until?: number): void;
     /** @param {DispatchOptions} options */
     read(options: DispatchOptions): Promise<Entry<any> | undefined>;
     #private;

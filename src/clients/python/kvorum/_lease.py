@@ -102,6 +102,7 @@ class Lease:
         self._use = session.lock_use[self._key]
         self._owner: weakref.ref[object] | None = None
         self._may_own_key = False
+        # Whether a write without a read has an unknown outcome, and no read has succeeded since.
         self._is_blind_write_in_doubt = False
         self._etag: str | None = None
         self._expires_at = 0.0
@@ -167,7 +168,7 @@ class Lease:
                     await self._try_to_free_key(session)
 
         self._close()
-        if self._is_blind_write_in_doubt and isinstance(cause, UnavailableError):
+        if self._is_blind_write_in_doubt:
             session.runtime.spawn(self._free_after_outage, name="kvorum-cleanup")
         elif self._may_own_key:
             await session.clean_up(lambda: self._try_to_free_key(session), cause, then=recheck)
@@ -260,6 +261,7 @@ class Lease:
         await self._claim(await self._read(), self._session.settings.timeout)
 
     async def _claim(self, found: Entry | None, timeout: float) -> None:
+        self._is_blind_write_in_doubt = False
         value = self._value(renewed=False)
         ttl = max(self._duration + self._margin, self._at_least)
         if not found:
@@ -422,6 +424,8 @@ class Lease:
                     return
         except KvorumError as error:
             self._may_own_key = False
+            if not self._etag and not self._reads_first:
+                session.runtime.spawn(self._free_after_outage, name="kvorum-cleanup")
             if error.code != "closed":
                 _logger.warning(
                     "The %s %r could not be released, and will expire. %s",

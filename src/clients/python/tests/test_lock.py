@@ -249,6 +249,8 @@ def test_a_first_write_that_met_an_outage_is_undone_afterwards(mock: Mock) -> No
 def test_a_waiter_backs_off_lets_others_go_first_and_pauses_once_a_period(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
+    clock = 0.0
+
     def hand_over() -> int:
         nonlocal clock
         pacing.acquired()
@@ -256,7 +258,6 @@ def test_a_waiter_backs_off_lets_others_go_first_and_pauses_once_a_period(
         pacing.released()
         return round(pacing.delay() * 1000)
 
-    clock = 0.0
     monkeypatch.setattr("kvorum._lock_pacing.now", lambda: clock)
     monkeypatch.setattr("kvorum._lock_pacing.uniform", lambda low, high: (low + high) / 2)
     pacing = LockPacing()
