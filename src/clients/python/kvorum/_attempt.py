@@ -25,6 +25,9 @@ from ._writes import is_unrepeatable
 LARGE_BYTES = 4096
 # The duration of a larger exchange says more about the network than about the node.
 _MAX_SAMPLED_BYTES = 16_000
+# A larger request may not be fully sent when its callers give up. Sending the rest would slow later
+# calls, and a write without an id could undo them.
+_MAX_ABANDONED_BYTES = 16_000
 _WINDOW_PER_ITEM = 0.002
 # A node that told no time is asked again after this many seconds of silence.
 _TIME_PROBE_INTERVAL = 5
@@ -98,6 +101,10 @@ class Attempt:
     def abandon(self) -> None:
         """Like close(), when the callers have stopped waiting for a response."""
         if not self.has_ended and self._started is self.exchange:
+            if self._sent_bytes > _MAX_ABANDONED_BYTES:
+                self.close()
+                self.endpoint.avoid()
+                return
             self.has_ended = self._is_abandoned = True
             if self.exchange.is_resolving:
                 for request in self._requests:

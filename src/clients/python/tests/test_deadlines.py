@@ -2,6 +2,8 @@
 
 import asyncio
 import math
+import select
+import socket
 import threading
 from contextlib import suppress
 from datetime import timedelta
@@ -72,6 +74,29 @@ def test_a_late_response_returns_its_connection_to_the_pool(
     timed_out.set()
     assert released.wait(LONG) and kv.get("k") == 1
     assert len(accepted) < len(node.items) - 1
+
+
+def test_an_upload_ends_with_its_call(mock: Mock, monkeypatch: pytest.MonkeyPatch) -> None:
+    def accept(connection: socket.socket, _: object) -> bool:
+        accepted.append(connection)
+        return True
+
+    async def main() -> None:
+        async with AsyncKvorum(one.url, two.url, timeout=10 * LONG) as kv:
+            put = asyncio.ensure_future(kv.put("k", "x" * 100_000))
+            await asyncio.to_thread(until, lambda: one.items)
+            put.cancel()
+            closed, _, _ = await asyncio.to_thread(select.select, accepted, [], [], LONG)
+            assert closed
+            await kv.put("k", "later")
+
+    accepted: list[socket.socket] = []
+    one, two = mock(has_ids=False), mock(has_ids=False)
+    one.script = [one.hang, "ok"]
+    monkeypatch.setattr("kvorum._endpoints._MIN_RESPONSE_TIME", LONG)
+    monkeypatch.setattr(one, "verify_request", accept)
+    asyncio.run(main())
+    assert [item["value"] for item in two.items] == ["later"]
 
 
 @pytest.mark.parametrize("timeout", [3600, 1e18, math.inf, timedelta.max])
