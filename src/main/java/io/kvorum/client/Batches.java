@@ -7,8 +7,11 @@ import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * One {@link KvClient#batch} call, split into parts that a node can run at once. The parts are sent one after another,
@@ -23,11 +26,17 @@ final class Batches {
 
     private static final int MAX_BYTES = 1 << 20;
 
+    /** The default of {@code quorum.maxTimeoutMs}. */
+    private static final Duration USUAL_LIMIT = Duration.ofSeconds(30);
+
     private final Transport transport;
     private final KvClient client;
     private final Duration defaultTimeout;
     private final List<BatchRequest> requests;
     private final BatchOutcome[] outcomes;
+
+    /** Whether a node will probably refuse a timeout. Only then is it worth further parts to keep items repeatable. */
+    private final boolean exceedsUsualLimit;
 
     /** Once a login has failed, no further parts are sent, because each would count as another failed login. */
     private KvClientException failedLogin;
@@ -59,6 +68,12 @@ final class Batches {
         this.defaultTimeout = defaultTimeout;
         this.requests = List.copyOf(requests);
         this.outcomes = new BatchOutcome[requests.size()];
+        this.exceedsUsualLimit = Stream.concat(
+                                Stream.of(defaultTimeout),
+                                requests.stream()
+                                        .filter(request -> request.refusal() == null)
+                                        .map(BatchRequest::timeout))
+                        .anyMatch(timeout -> timeout != null && timeout.compareTo(USUAL_LIMIT) > 0);
     }
 
     /** Sends all parts, and returns the outcomes in the order of the requests. The result never fails. */
@@ -92,7 +107,7 @@ final class Batches {
                 // If the node refuses an item's timeout, it must refuse the key's later items too, or they would
                 // overtake it.
                 Long earlier = timeouts.put(request.key(), request.nodeTimeoutMillis());
-                if (earlier != null && earlier != request.nodeTimeoutMillis()) {
+                if (exceedsUsualLimit && earlier != null && earlier != request.nodeTimeoutMillis()) {
                     break;
                 }
                 part.add(next);
@@ -163,11 +178,17 @@ final class Batches {
 
     private Future<Boolean> answered(List<Integer> part, List<BatchOutcome> answers) {
         long sentWithin = limitMillis;
-        for (int i = 0; i < part.size(); i++) {
+        // An item keeps its refusal if a later one of its key may have run, because a repetition would reorder them.
+        Set<String> overtakenKeys = new HashSet<>();
+        for (int i = part.size() - 1; i >= 0; i--) {
+            String key = requests.get(part.get(i)).key();
             BatchOutcome answer = answers.get(i);
             long named = TimeoutLimit.namedBy(answer == null ? null : answer.failure());
             limitMillis = Math.min(limitMillis, named);
-            outcomes[part.get(i)] = named < sentWithin ? null : answer;
+            outcomes[part.get(i)] = named < sentWithin && !overtakenKeys.contains(key) ? null : answer;
+            if (outcomes[part.get(i)] != null) {
+                overtakenKeys.add(key);
+            }
         }
         List<Integer> unsent =
                 part.stream().filter(index -> outcomes[index] == null).toList();
