@@ -40,7 +40,9 @@ public final class MessageJson {
             append(
                     text,
                     RequestFields.VALUE.name(),
-                    message instanceof DocumentMessage own ? own.document() : ofApplication(value));
+                    message instanceof DocumentMessage own && own.isUnchanged()
+                            ? own.document()
+                            : ofApplication(value));
         }
     }
 
