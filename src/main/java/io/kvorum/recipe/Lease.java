@@ -40,6 +40,10 @@ final class Lease implements LockHandle {
 
     private long keptUntilNanos;
     private boolean runsOut;
+
+    /** Whether renewals go on after the lease has run out, for as long as the key is still ours. */
+    private boolean mayLapse;
+
     private String etag;
     private String trouble = "";
     private Scheduler.Cancellable renewal = () -> {};
@@ -111,9 +115,21 @@ final class Lease implements LockHandle {
                 : loop.scheduler().after(Math.max(0, dueMillis), () -> renew(1));
     }
 
+    /** For work that does not stop when its lease runs out. A renewal within the margin still keeps others out. */
+    void allowLapse() {
+        mayLapse = true;
+        expiry.cancel();
+    }
+
+    private synchronized boolean isRenewable() {
+        return mayLapse ? !over : isHeld();
+    }
+
     private void planExpiry() {
         expiry.cancel();
-        expiry = loop.scheduler().after(leftMillis(), () -> lose("The lease was not renewed in time" + trouble));
+        if (!mayLapse) {
+            expiry = loop.scheduler().after(leftMillis(), () -> lose("The lease was not renewed in time" + trouble));
+        }
     }
 
     private synchronized long leftMillis() {
@@ -150,7 +166,7 @@ final class Lease implements LockHandle {
     }
 
     private void renew(int attempt) {
-        if (runsOut || !isHeld()) {
+        if (runsOut || !isRenewable()) {
             return;
         }
         long sentNanos = loop.clock().nanoTime();
@@ -189,7 +205,7 @@ final class Lease implements LockHandle {
     private synchronized void renewed(PutResult written, long sentNanos) {
         if (written.etag() == null) {
             lose("The lease expired before the node responded");
-        } else if (isHeld()) {
+        } else if (isRenewable()) {
             etag = written.etag();
             endNanos = sentNanos + terms.lease().toNanos();
             trouble = "";
@@ -208,7 +224,7 @@ final class Lease implements LockHandle {
     }
 
     private void retry(int attempt, Throwable failure) {
-        if (isHeld()) {
+        if (isRenewable()) {
             trouble = ". Last error: " + failure.getMessage();
             renewal = loop.afterAttempt(attempt, terms.lease().toMillis() / 10, () -> renew(attempt + 1));
             if (attempt >= EXTENSION_ATTEMPTS) {

@@ -69,6 +69,7 @@ final class Once {
     }
 
     private Future<Value> run(Supplier<Future<OnceResult>> function, Lease lease) {
+        lease.allowLapse();
         return Future.succeededFuture()
                 .compose(now -> function.get())
                 .compose(result -> store(result, lease), thrown -> release(lease, thrown))

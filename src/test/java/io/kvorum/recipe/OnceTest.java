@@ -145,6 +145,17 @@ class OnceTest {
     }
 
     @Test
+    void a_runner_keeps_its_key_through_an_outage_that_ends_within_the_margin() {
+        adaIsRunning();
+        stored.otherwise(() -> Fault.REFUSED);
+        cluster.time.advance(PENDING_MILLIS - 5000);
+        stored.otherwise(() -> Fault.NONE);
+
+        assertThat(failureOf(bob.once("second"))).isInstanceOf(KvInProgressException.class);
+        assertThat(runs).isOne();
+    }
+
+    @Test
     void a_function_that_fails_leaves_the_key_to_the_next_caller() {
         Future<String> first = adaIsRunning();
         Exception declined = new TimeoutException("declined");
