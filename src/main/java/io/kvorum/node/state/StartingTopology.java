@@ -30,8 +30,11 @@ final class StartingTopology {
      * Makes a new node of one that has only ever run alone, and now has seeds. Its cluster of one would otherwise compete with theirs: it
      * would be refused as another cluster, or admit their members anew, who would then doubt their own files. Call this only for a
      * directory without records.
+     *
+     * @param levels the file with the level that it used alone, which the members would take as proof that all of them support it
      */
-    static void forgetClusterOfOne(StateDirectory directory, KvorumConfig config) throws IOException {
+    static void forgetClusterOfOne(StateDirectory directory, KvorumConfig config, StateFile<?> levels)
+            throws IOException {
         ClusterConfig cluster = config.cluster();
         boolean hasSeeds = cluster.join() != null || !cluster.peers().isEmpty();
         Topology stored = directory.peek(StateFile.TOPOLOGY).orElse(Topology.NONE);
@@ -39,6 +42,7 @@ final class StartingTopology {
             LOG.info("This node has only run alone and holds no keys, so it starts as a new node");
             // The member list goes last, so that a start after a crash comes here again.
             for (StateFile<?> file : List.of(
+                    levels,
                     StateFile.VOTER,
                     StateFile.CLEANUP_REPORTS,
                     StateFile.PLACEMENT,

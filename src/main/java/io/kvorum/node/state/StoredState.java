@@ -62,8 +62,9 @@ public record StoredState(
             StorageService recovered)
             throws IOException {
         KvorumConfig config = conflicts.config();
+        Levels fresh = freshLevels(config, recovered.build().highest().number(), recovered.level());
         if (recovered.isEmpty()) {
-            StartingTopology.forgetClusterOfOne(directory, config);
+            StartingTopology.forgetClusterOfOne(directory, config, StateFile.levels(fresh));
         }
         return new StoredState(
                 directory,
@@ -73,7 +74,7 @@ public record StoredState(
                 StartingTopology.peers(directory, config),
                 readVoter(directory, recovered.lostRecords(), entropy),
                 countStart(directory, entropy),
-                readLevels(directory, config, recovered.build().highest().number(), recovered.level()),
+                directory.read(StateFile.levels(fresh)).orElse(fresh),
                 recovered.isEmpty(),
                 recovered.lostRecords(),
                 recovered.isEmpty() ? room(directory, config, recovered) : null);
@@ -136,13 +137,12 @@ public record StoredState(
     }
 
     /**
-     * Returns the protocol levels with which the node starts.
+     * Returns the protocol levels with which the node starts if it has none on disk.
      *
      * @param build the highest level that this build supports
      * @param required the data directory's level, which a build must support in order to open it
      */
-    private static Levels readLevels(StateDirectory directory, KvorumConfig config, int build, int required)
-            throws IOException {
+    private static Levels freshLevels(KvorumConfig config, int build, int required) {
         Long max = config.cluster().maxLevel();
         int held = max == null ? build : (int) Math.min(build, max);
         if (held < required) {
@@ -151,7 +151,6 @@ public record StoredState(
                     held,
                     required);
         }
-        Levels fresh = Levels.of(config.node().id(), new SpokenLevels(build, Math.max(held, required), required, 1));
-        return directory.read(StateFile.levels(fresh)).orElse(fresh);
+        return Levels.of(config.node().id(), new SpokenLevels(build, Math.max(held, required), required, 1));
     }
 }

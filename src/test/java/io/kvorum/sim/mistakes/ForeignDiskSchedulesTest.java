@@ -6,6 +6,7 @@ import io.kvorum.cluster.ClusterId;
 import io.kvorum.sim.cluster.Tuning;
 import io.kvorum.testing.LoggedLines;
 import io.kvorum.version.ConflictPolicy;
+import io.kvorum.version.Level;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -195,6 +196,23 @@ class ForeignDiskSchedulesTest {
         }
         assertThat(ClusterId.of(site.topology(3))).isEqualTo(id);
         assertThat(List.of(1, 2)).noneMatch(site::hasLostData);
+    }
+
+    @Test
+    void empty_node_that_once_ran_alone_does_not_raise_the_level_of_a_half_upgraded_cluster() {
+        int older = Level.RETRYABLE_WRITES.number();
+        site.configure(2, "cluster.maxLevel=" + older);
+        site.bootstrap().verify();
+        site.crash(3);
+        site.node(3).wipe();
+        site.reboot(3, "cluster.peers", "http.advertised=elsewhere:7000");
+        site.advance(5_000);
+
+        site.reboot(3);
+        site.advance(10_000);
+
+        assertThat(site.node(1).process().level()).isEqualTo(older);
+        site.verify();
     }
 
     @Test
