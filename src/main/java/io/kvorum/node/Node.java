@@ -11,6 +11,7 @@ import io.kvorum.node.settings.ConfigFile;
 import io.kvorum.node.settings.NodeOptions;
 import io.kvorum.node.settings.NodeTimers;
 import io.kvorum.port.Heap;
+import io.kvorum.runtime.FileWatch;
 import io.kvorum.runtime.JdkModules;
 import io.kvorum.runtime.VertxContexts;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -65,11 +66,22 @@ public final class Node {
         this.neighbours = VertxNodes.of(vertx);
         this.starter = vertx.getOrCreateContext();
         BusRelay.Slot relays = new BusRelay.Slot();
+        FileWatch files = new FileWatch();
         this.supervisor = new Supervisor(
                 config,
                 salvage,
                 (mode, port) -> new NodeWiring(
-                        vertx, config, mode, port, relays, eventLoops, timers, configFile, applicationMeters, heap));
+                        vertx,
+                        config,
+                        mode,
+                        port,
+                        relays,
+                        files,
+                        eventLoops,
+                        timers,
+                        configFile,
+                        applicationMeters,
+                        heap));
     }
 
     /**

@@ -111,7 +111,9 @@ final class NodeWiring {
     private final NodeCertificates certificates;
 
     private final TakenCalls taken = new TakenCalls();
-    private final FileWatch files = new FileWatch();
+    /** Shared with the former parts of the node, which have emptied the pipes among the files. */
+    private final FileWatch files;
+
     /** Null unless the configuration came from a file. */
     private final ConfigFile configFile;
 
@@ -146,6 +148,7 @@ final class NodeWiring {
             StartMode mode,
             int listenPort,
             BusRelay.Slot relays,
+            FileWatch files,
             int eventLoops,
             NodeTimers timers,
             ConfigFile configFile,
@@ -162,6 +165,7 @@ final class NodeWiring {
         this.listenPort = listenPort;
         this.salvage = mode == StartMode.SALVAGE || mode == StartMode.HEAL;
         this.relays = relays;
+        this.files = files;
         this.configFile = configFile;
         this.reloaded = new ReloadedSettings(config);
         this.memory = new RequestMemory(NodeOptions.heapBytes(config));
@@ -303,6 +307,7 @@ final class NodeWiring {
 
     /** Reads the files that the settings name, and starts to poll them for changes. */
     private Void watchFiles() {
+        files.clear();
         if (certificates == null) {
             NodeCertificates.showNone(registry);
         } else {

@@ -55,6 +55,11 @@ public final class FileWatch {
         all.add(watched);
     }
 
+    /** Stops watching all files. It keeps the pipes' contents for a later {@link #add}, because nobody writes them again. */
+    public void clear() {
+        all.clear();
+    }
+
     private NamedPipe pipe(NamedFile file) {
         return pipes.computeIfAbsent(file.path(), path -> new NamedPipe(file, threads));
     }

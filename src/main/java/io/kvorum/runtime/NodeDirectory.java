@@ -43,6 +43,10 @@ public final class NodeDirectory {
     }
 
     private static boolean hasStore(Path directory) {
+        // Listing a named pipe would wait for its writer.
+        if (!Files.isDirectory(directory)) {
+            return false;
+        }
         try (Stream<Path> files = Files.list(directory)) {
             return Files.exists(directory.resolve(FileDisk.LOCK))
                     && files.anyMatch(file -> !file.endsWith(FileDisk.LOCK));

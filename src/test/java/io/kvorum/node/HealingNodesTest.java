@@ -10,6 +10,7 @@ import io.kvorum.storage.StorageException;
 import io.kvorum.testing.Futures;
 import io.kvorum.testing.Http;
 import io.kvorum.testing.LoggedLines;
+import io.kvorum.testing.Pipes;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
@@ -103,6 +104,21 @@ class HealingNodesTest extends NodesTest {
         assertThat(metric("node3", HEALED)).isPositive();
         assertThat(warnings()).contains("node3 found damaged files and healed itself");
         assertThat(directory.resolve("node3")).isDirectoryContaining("glob:**snapshot.json.damaged-*");
+    }
+
+    @Test
+    void a_secret_from_a_pipe_outlasts_the_restart_for_a_salvage() throws Exception {
+        Path pipe = directory.resolve("secret");
+        Pipes.pipeAt(pipe);
+        nodes.start(1);
+        assertThat(Http.put(kv("node1", "k"), "sound").status()).isEqualTo(200);
+        nodes.stop("node1");
+        damageSnapshot("node1");
+        Pipes.feed(pipe, "0123456789abcdef".repeat(4));
+
+        nodes.with("access.clusterSecretFile=" + pipe, "storage.salvage=node1").start("node1");
+
+        assertThat(metric("node1", "kvorum_data_losses_total")).isEqualTo(1);
     }
 
     @Test

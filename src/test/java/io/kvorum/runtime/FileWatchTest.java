@@ -1,17 +1,16 @@
 package io.kvorum.runtime;
 
+import static io.kvorum.testing.Pipes.feed;
+import static io.kvorum.testing.Pipes.pipeAt;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.kvorum.testing.LoggedLines;
-import io.kvorum.testing.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -36,18 +35,6 @@ class FileWatchTest {
                     watch.lookInBackground();
                     return holds.call();
                 });
-    }
-
-    private static void pipeAt(Path file) throws Exception {
-        assumeTrue(Program.isInstalled("mkfifo"), "No pipe can be made: there is no mkfifo");
-        assertThat(Program.run("mkfifo", file.toString()).status()).isZero();
-    }
-
-    /** The writer of a pipe waits for its reader. */
-    private static void feed(Path pipe, String text) {
-        Thread writer = new Thread(new FutureTask<>(() -> Files.writeString(pipe, text)));
-        writer.setDaemon(true);
-        writer.start();
     }
 
     @Test
