@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.kvorum.bus.Addresses;
+import io.kvorum.client.AddResult;
 import io.kvorum.client.KvClient;
 import io.kvorum.storage.StorageException;
 import io.kvorum.testing.Futures;
@@ -24,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -107,6 +109,29 @@ class HealingNodesTest extends NodesTest {
     }
 
     @Test
+    @Tag("long")
+    void a_start_that_waits_is_live_but_not_ready_and_ends_with_its_vertx() throws IOException {
+        nodes.withLongTimeouts().start(3);
+        assertThat(Http.put(kv("node1", "k?w=all"), "sound").status()).isEqualTo(200);
+        nodes.stop("node2");
+        nodes.stop("node3");
+        damageSnapshot("node3");
+
+        try (LoggedLines lines = LoggedLines.of("io.kvorum.storage")) {
+            Future<Node> start = nodes.joinAsync("node3", "node1");
+            await().atMost(PATIENCE).until(() -> lines.all().toString().contains("because node2 is not serving"));
+            assertThat(Http.get(nodes.url("node3", "/health/live")).status()).isEqualTo(200);
+            assertThat(Http.get(nodes.url("node3", "/health/ready")).status()).isEqualTo(503);
+            assertThat(metric("node3", "kvorum_storage_damaged")).isEqualTo(1);
+
+            Futures.await(nodes.vertx("node3").close());
+
+            assertThatThrownBy(() -> Futures.await(start)).hasMessageContaining("shutdown");
+        }
+        assertThat(directory.resolve("node3")).isDirectoryNotContaining("glob:**.damaged-*");
+    }
+
+    @Test
     void a_secret_from_a_pipe_outlasts_the_restart_for_a_salvage() throws Exception {
         Path pipe = directory.resolve("secret");
         Pipes.pipeAt(pipe);
@@ -166,7 +191,10 @@ class HealingNodesTest extends NodesTest {
         AtomicLong rounds = new AtomicLong();
         await().atMost(PATIENCE).pollInterval(Duration.ofMillis(1)).until(() -> {
             long round = rounds.incrementAndGet();
-            assertThat(Futures.await(client.add("counter", 1)).value()).isEqualTo(round);
+            List<Future<AddResult>> adds = IntStream.range(0, 30)
+                    .mapToObj(i -> client.add("counter" + i, 1))
+                    .toList();
+            assertThat(adds).map(add -> Futures.await(add).value()).containsOnly(round);
             Futures.await(client.put("round " + round, "v"));
             assertThat(Futures.await(client.count("round "))).isEqualTo(round);
             assertThat(Futures.await(client.get("fill" + round % 100)).found()).isTrue();
