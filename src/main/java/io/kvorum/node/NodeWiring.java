@@ -44,6 +44,7 @@ import io.kvorum.runtime.rocks.RocksTables;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.StorageSettings;
 import io.kvorum.storage.metadata.DamageMark;
+import io.kvorum.storage.metadata.Identity;
 import io.kvorum.storage.quota.Quotas;
 import io.kvorum.tls.NodeCertificates;
 import io.kvorum.tls.NodeCredentials;
@@ -238,6 +239,10 @@ final class NodeWiring {
                 entropy,
                 storageMeters,
                 diskMeters);
+        if (storage.engine() == EngineType.DISK) {
+            // Only the memory engine's scrub can fill an emptied directory again.
+            disk.countAsReplacedWithout(Identity.FILE);
+        }
         return deploy(opening)
                 .compose(recovered -> followQuotas(opening))
                 .map(inForce -> opening.service())

@@ -20,6 +20,9 @@ public final class DirectoryIdentity {
     private final Object directoryKey;
     private final Object lockKey;
 
+    /** See {@link FileDisk#countAsReplacedWithout}; null until then. */
+    private volatile Path essential;
+
     public DirectoryIdentity(Path directory) throws IOException {
         this.directory = directory;
         this.lock = directory.resolve(FileDisk.LOCK);
@@ -35,11 +38,19 @@ public final class DirectoryIdentity {
         }
     }
 
+    void countAsReplacedWithout(Path file) {
+        essential = file;
+    }
+
     /** The lock file also reveals a directory that was emptied and filled from a copy. Merely deleting it replaces nothing. */
     public boolean isReplaced() {
         try {
             Object now = fileKey(lock);
-            return now == MISSING ? !Objects.equals(directoryKey, fileKey(directory)) : !Objects.equals(lockKey, now);
+            if (now != MISSING) {
+                return !Objects.equals(lockKey, now);
+            }
+            boolean isEmptied = essential != null && fileKey(essential) == MISSING;
+            return isEmptied || !Objects.equals(directoryKey, fileKey(directory));
         } catch (IOException unreachable) {
             // Any change to the directory fails too, and reports the cause.
             return false;

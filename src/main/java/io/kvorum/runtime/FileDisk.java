@@ -244,6 +244,14 @@ public final class FileDisk implements Disk, AutoCloseable {
         }
     }
 
+    /**
+     * From now on the directory also counts as replaced while it lacks both this file and its lock. A move can leave it emptied,
+     * because its removal fails if the node creates a file meanwhile.
+     */
+    public void countAsReplacedWithout(String name) {
+        identity.countAsReplacedWithout(path(name));
+    }
+
     @Override
     public boolean isReplaced() {
         return identity.isReplaced();

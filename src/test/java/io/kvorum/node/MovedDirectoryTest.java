@@ -146,6 +146,34 @@ class MovedDirectoryTest extends NodesTest {
     }
 
     @Test
+    void the_disk_engine_acknowledges_nothing_into_an_emptied_directory() throws IOException {
+        start("disk");
+        Path copy = copy();
+        put("late");
+        Path bin = Files.createDirectory(directory.resolve("bin"));
+        // The scrub may restore a file, or the node rename one, until the directory counts as replaced.
+        await().pollDelay(Duration.ZERO).atMost(PATIENCE).ignoreExceptions().until(() -> tryEmptyInto(bin));
+        assertOnlyReads();
+
+        moveAside();
+        Files.createSymbolicLink(data(), copy);
+        nodes.stop("node1");
+        nodes.start("node1");
+
+        assertThat(Stream.of("first", "late", "refused").map(this::statusOf)).containsExactly(200, 200, 404);
+    }
+
+    private boolean tryEmptyInto(Path bin) throws IOException {
+        Path target = Files.createTempDirectory(bin, "files");
+        try (Stream<Path> files = Files.list(data())) {
+            for (Path file : files.sorted().toList()) {
+                Files.move(file, target.resolve(file.getFileName()));
+            }
+        }
+        return Files.notExists(data().resolve("identity.json"));
+    }
+
+    @Test
     void a_stop_without_a_directory_says_that_writes_are_lost() throws IOException {
         start("memory");
         Directories.deleteRecursively(moveAside());
