@@ -3140,6 +3140,8 @@ var LockPacing = class {
   #acquisitions = 0;
   /** Those of them that have ended, and so were others'. */
   passed = 0;
+  /** The number that this client's own acquisition has among them. */
+  #own = 1;
   #losses = 0;
   /** Whether this wait follows soon after another that met other clients. */
   #isReturning = false;
@@ -3163,6 +3165,9 @@ var LockPacing = class {
    * @param {boolean} isFree
    */
   begin(isFree) {
+    if (this.#acquisitions > this.#own && now() - this.#waitingSince < LONG_WAIT)
+      this.#contendedAt = now();
+    this.#own = 1;
     this.#waitingSince = now();
     this.#isReturning = now() - this.#contendedAt < LONG_WAIT;
     if (!this.#isReturning) this.#usual = 0;
@@ -3229,6 +3234,7 @@ var LockPacing = class {
     this.#measure(duration);
     this.#clockOffset = clusterTime - now();
     if (wasRefused || this.passed > 0) this.#contendedAt = now();
+    this.#own = this.passed + 1;
     this.#usual = ADVANCE * Math.min(this.passed, this.#usual + 1 + RETREAT * this.passed);
   }
   /** @param {number} duration */

@@ -26,6 +26,8 @@ export class LockPacing {
   #acquisitions = 0;
   /** Those of them that have ended, and so were others'. */
   passed = 0;
+  /** The number that this client's own acquisition has among them. */
+  #own = 1;
   #losses = 0;
   /** Whether this wait follows soon after another that met other clients. */
   #isReturning = false;
@@ -50,6 +52,9 @@ export class LockPacing {
    * @param {boolean} isFree
    */
   begin(isFree) {
+    if (this.#acquisitions > this.#own && now() - this.#waitingSince < LONG_WAIT)
+      this.#contendedAt = now();
+    this.#own = 1;
     this.#waitingSince = now();
     this.#isReturning = now() - this.#contendedAt < LONG_WAIT;
     if (!this.#isReturning) this.#usual = 0;
@@ -124,6 +129,7 @@ export class LockPacing {
     this.#measure(duration);
     this.#clockOffset = clusterTime - now();
     if (wasRefused || this.passed > 0) this.#contendedAt = now();
+    this.#own = this.passed + 1;
     this.#usual = ADVANCE * Math.min(this.passed, this.#usual + 1 + RETREAT * this.passed);
   }
 

@@ -36,6 +36,8 @@ class LockPacing:
         # The acquisitions seen in this wait, and those that have ended, and so were others'.
         self._acquisitions = 0
         self.passed = 0
+        # The number that this client's own acquisition has among them.
+        self._own = 1
         self._losses = 0
         # Whether this wait follows soon after another that met other clients.
         self._is_returning = False
@@ -57,6 +59,9 @@ class LockPacing:
 
     def begin(self, *, is_free: bool) -> float:
         """Begins a wait, and returns the delay of its first attempt."""
+        if self._acquisitions > self._own and now() - self._waiting_since < _LONG_WAIT:
+            self._contended_at = now()
+        self._own = 1
         self._waiting_since = now()
         self._is_returning = now() - self._contended_at < _LONG_WAIT
         self._ahead = self._usual = self._usual if self._is_returning else 0
@@ -110,6 +115,7 @@ class LockPacing:
         self._clock_offset = cluster_time - now()
         if was_refused or self.passed:
             self._contended_at = now()
+        self._own = self.passed + 1
         self._usual = _ADVANCE * min(self.passed, self._usual + 1 + _RETREAT * self.passed)
 
     def _delay_from(self, start: float) -> float:

@@ -57,6 +57,9 @@ final class LockPacing {
     /** Those of them that have ended, and so were others'. */
     private int passed;
 
+    /** The number that this client's own acquisition has among them. */
+    private int own = 1;
+
     private int losses;
 
     /** Whether this wait follows soon after another that met other clients. */
@@ -94,6 +97,11 @@ final class LockPacing {
 
     /** Begins a wait, and returns the delay of its first attempt. */
     long begin(boolean free) {
+        // Clients that happen to alternate are never refused, and yet keep everyone else out.
+        if (acquisitions > own && now() - waitingSince < LONG_WAIT) {
+            contendedAt = now();
+        }
+        own = 1;
         waitingSince = now();
         returning = now() - contendedAt < LONG_WAIT;
         usual = returning ? usual : 0;
@@ -173,6 +181,7 @@ final class LockPacing {
         if (refused || wasPassed()) {
             contendedAt = now();
         }
+        own = passed + 1;
         usual = ADVANCE * Math.min(passed, usual + 1 + RETREAT * passed);
     }
 

@@ -24,7 +24,13 @@ final class LockQueue {
     static final long PAUSE_MILLIS = Loop.LONGEST_BACKOFF_MILLIS + 100;
 
     /** A caller that returns this soon after its release continues the turn, because others have had no time to get in. */
-    static final long RETURN_MILLIS = 5;
+    private static final long RETURN_MILLIS = 5;
+
+    /** How long the queue outlives its last release. */
+    static final long LINGER_MILLIS = 100;
+
+    /** Clients that return in step can be ahead of all waiters without ever noticing them. An occasional read breaks that step. */
+    private static final int RETURNS_PER_READ = 8;
 
     /** A timer for a wait without a limit would overflow. */
     private static final long LONGEST_TIMER_MILLIS = TimeUnit.DAYS.toMillis(36_500);
@@ -52,6 +58,11 @@ final class LockQueue {
     private Long turnStartNanos;
 
     private long pauseEndNanos;
+    private long freedNanos;
+
+    /** How many callers have found this queue idle. */
+    private int returns;
+
     private Scheduler.Cancellable leaving = () -> {};
 
     /** @param whenUnused runs when nobody waits for the lock or holds it any more */
@@ -69,8 +80,12 @@ final class LockQueue {
 
     /** @param cancelled ends the wait when it succeeds; see {@link Acquisition#cancel} */
     Future<Lease> take(LockOptions options, Future<Void> cancelled) {
-        leaving.cancel();
-        Acquisition waiter = new Acquisition(loop, new LockKey(loop, name, options), this::refused, wakeups::refused, wakeups::attempt);
+        boolean idle = first == null && holder == null;
+        if (idle) {
+            resume();
+        }
+        LockOptions terms = idle && returns % RETURNS_PER_READ == 0 ? options.readFirst(true) : options;
+        Acquisition waiter = new Acquisition(loop, new LockKey(loop, name, terms), this::refused, wakeups::refused, wakeups::attempt);
         if (first == null) {
             makeFirst(waiter);
         } else {
@@ -86,6 +101,16 @@ final class LockQueue {
                 advance();
             }
         });
+    }
+
+    private void resume() {
+        leaving.cancel();
+        returns++;
+        long nowNanos = loop.clock().nanoTime();
+        if (TimeUnit.NANOSECONDS.toMillis(nowNanos - freedNanos) > RETURN_MILLIS) {
+            turnStartNanos = null;
+            pauseEndNanos = nowNanos;
+        }
     }
 
     private void cancel(Acquisition waiter) {
@@ -152,12 +177,13 @@ final class LockQueue {
         holder = null;
         obstacle = null;
         long nowNanos = loop.clock().nanoTime();
+        freedNanos = nowNanos;
         if (TimeUnit.NANOSECONDS.toMillis(nowNanos - turnStartNanos) >= LONGEST_TURN_MILLIS) {
             turnStartNanos = null;
             pauseEndNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(first == null ? LockPacing.PAUSE : PAUSE_MILLIS);
         }
         if (first == null) {
-            leaving = loop.scheduler().after(RETURN_MILLIS, whenUnused);
+            leaving = loop.scheduler().after(LINGER_MILLIS, whenUnused);
         } else {
             makeFirst(first);
         }

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What locks cost, and how clients share them, in virtual time with the latencies of a cloud. */
 class LockPacingTest {
@@ -101,6 +102,20 @@ class LockPacingTest {
         assertThat(current < earlier ? ours : theirs)
                 .extracting(Regular::longestMillis)
                 .allMatch(millis -> millis < LockOptions.DEFAULT.maxWait().toMillis());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {12, 14, 16, 18})
+    void two_clients_that_alternate_without_a_refusal_let_a_waiter_in(long restMillis) {
+        regulars(1, restMillis);
+        time.advance(10 + restMillis / 2);
+        regulars(1, restMillis);
+        for (int waiter = 0; waiter < 3; waiter++) {
+            time.advance(1503);
+            Future<Lease> lease = take(PATIENT.readFirst(true));
+            assertThat(time.runUntil(lease::succeeded, 1000)).isTrue();
+            lease.result().release();
+        }
     }
 
     @Test

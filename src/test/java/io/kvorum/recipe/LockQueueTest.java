@@ -65,7 +65,7 @@ class LockQueueTest {
         time.runDue();
         assertThat(served).isEqualTo(IntStream.range(0, 2000).boxed().toList());
         assertThat(requests).isEqualTo(2 * 2000);
-        time.advance(LockQueue.RETURN_MILLIS);
+        time.advance(LockQueue.LINGER_MILLIS);
         assertThat(timesUnused).isOne();
         assertThat(time.pendingTimers()).isZero();
     }
