@@ -13,7 +13,7 @@ import java.util.Base64;
 public final class MessageJson {
     private MessageJson() {}
 
-    /** @throws KvorumException INVALID_REQUEST if the message holds an object that has no JSON form */
+    /** Encodes a message, or throws INVALID_REQUEST if the message holds an object that has no JSON form */
     public static byte[] write(Object message) {
         if (!(message instanceof JsonObject object)) {
             return ofApplication(message);

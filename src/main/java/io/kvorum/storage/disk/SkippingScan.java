@@ -44,7 +44,7 @@ final class SkippingScan {
 
     /** Hears of all damage, and may throw to end the scan. */
     interface Listener {
-        /** @param keyOrNull the key of an unreadable record, or null if a scan has failed */
+        /** Receives the key of an unreadable record, or null if a scan has failed */
         void skipped(String keyOrNull, DamagedTableException damage);
     }
 

@@ -3,6 +3,7 @@ package io.kvorum.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.fail;
 
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -17,13 +18,9 @@ import org.junit.jupiter.api.Test;
 class OnceIT extends OneNode {
     private static final OnceOptions NO_WAIT = OnceOptions.DEFAULT.maxWait(Duration.ZERO);
 
-    private static <T> T neverRuns() {
-        throw new AssertionError("The function ran again");
-    }
-
     private static <T> void assertReplayed(Class<T> type, T result) throws Exception {
         assertThat(kv.once(type.getName(), type, () -> result)).isEqualTo(result);
-        assertThat(TestNode.result(kv.async().once(type.getName(), type, OnceIT::neverRuns)))
+        assertThat(TestNode.result(kv.async().once(type.getName(), type, () -> fail("The function ran again"))))
                 .isEqualTo(result);
     }
 
@@ -45,9 +42,9 @@ class OnceIT extends OneNode {
     @Test
     void the_function_runs_on_the_calling_thread_while_duplicates_are_refused() {
         Supplier<String> function = () -> {
-            assertThatThrownBy(() -> kv.once("busy", String.class, OnceIT::neverRuns, NO_WAIT))
+            assertThatThrownBy(() -> kv.once("busy", String.class, () -> fail("The function ran again"), NO_WAIT))
                     .isInstanceOf(InProgressException.class);
-            assertThatThrownBy(() -> kv.once("busy", String.class, OnceIT::neverRuns, NO_WAIT.fingerprint("b")))
+            assertThatThrownBy(() -> kv.once("busy", String.class, () -> fail("The function ran again"), NO_WAIT.fingerprint("b")))
                     .isInstanceOf(FingerprintMismatchException.class);
             return Thread.currentThread().getName();
         };
@@ -73,7 +70,7 @@ class OnceIT extends OneNode {
     void a_result_that_is_too_large_comes_with_the_exception() {
         byte[] large = new byte[1 << 20];
         assertNotStored(catchThrowable(() -> kv.once("large", byte[].class, () -> large)), large);
-        assertNotStored(catchThrowable(() -> kv.once("large", byte[].class, OnceIT::neverRuns)), null);
+        assertNotStored(catchThrowable(() -> kv.once("large", byte[].class, () -> fail("The function ran again"))), null);
     }
 
     @Test
@@ -91,7 +88,7 @@ class OnceIT extends OneNode {
             assertThat(Thread.interrupted()).isTrue();
             assertThat(result).isEqualTo("paid");
         }
-        assertThat(kv.once("interrupted", String.class, OnceIT::neverRuns, NO_WAIT))
+        assertThat(kv.once("interrupted", String.class, () -> fail("The function ran again"), NO_WAIT))
                 .isEqualTo("paid");
     }
 
@@ -107,6 +104,6 @@ class OnceIT extends OneNode {
         call.toCompletableFuture().cancel(true);
         payment.complete("paid");
 
-        assertThat(kv.once("cancelled", String.class, OnceIT::neverRuns)).isEqualTo("paid");
+        assertThat(kv.once("cancelled", String.class, () -> fail("The function ran again"))).isEqualTo("paid");
     }
 }

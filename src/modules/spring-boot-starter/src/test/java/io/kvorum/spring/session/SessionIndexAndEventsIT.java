@@ -151,7 +151,7 @@ class SessionIndexAndEventsIT {
         assertThat(sessions.findByPrincipalName("ada")).containsOnlyKeys(id);
 
         sessions.deleteById(id);
-        late.forEach(Supplier::get);
+        late.forEach(batch -> assertThat(batch.get()).isInstanceOf(List.class));
         assertThat(sessions.findByPrincipalName("ada")).isEmpty();
         assertThat(sessions.findById(id))
                 .matches(found -> found == null || found.getAttributeNames().isEmpty());
