@@ -118,7 +118,7 @@ class Lease:
             self._lose("The lock belongs to the parent process")
         elif self._session.transport.is_stopped:
             self._lose("The lock's client was closed")
-        elif now() >= self._expires_at:
+        elif now() >= self._held_until():
             cause = f". Last error: {self._renewal_error}" if self._renewal_error else ""
             self._lose("The lease was not renewed in time" + cause)
         return not self.is_closed and not self.loss
@@ -175,6 +175,9 @@ class Lease:
 
     def _value(self, *, renewed: bool) -> Json:
         return {"holder": self._holder, "id": self._id, "renewed": renewed}
+
+    def _held_until(self) -> float:
+        return self._expires_at
 
     def _is_own(self, document: Json) -> bool:
         return document.get("id") == self._id
@@ -344,7 +347,7 @@ class Lease:
             except KvorumError as error:
                 self._renewal_error = error
                 self._retry_at = started_at + min(self._duration / 10, 0.5)
-        return min(time, self._expires_at, now() + _CHECK_INTERVAL)
+        return min(time, self._held_until(), now() + _CHECK_INTERVAL)
 
     async def _renew(self) -> None:
         sent_at = now()
@@ -379,7 +382,7 @@ class Lease:
 
     async def _execute_in_lease(self, operation: Operation) -> Entry | None:
         # A node that hangs must leave time to ask another one, and not delay the news of a loss.
-        timeout = min(self._duration / 4, 2, self._expires_at - now())
+        timeout = min(self._duration / 4, 2, self._held_until() - now())
         return await self._session.execute(operation, timeout, is_urgent=True)
 
     def _lose(self, reason: str) -> None:

@@ -9,6 +9,7 @@ import base64
 import hashlib
 import json
 import logging
+import math
 from contextlib import suppress
 from typing import Any
 
@@ -138,6 +139,10 @@ class Once(Lease):
 
     def _value(self, *, renewed: bool) -> Json:
         return {"once": "pending", **super()._value(renewed=renewed), **self._fingerprint}
+
+    def _held_until(self) -> float:
+        """The function runs on after a lapse, so renewals keep others out if they still can."""
+        return math.inf
 
     def _is_own(self, document: Json) -> bool:
         return super()._is_own(document) and self._is_pending(document)

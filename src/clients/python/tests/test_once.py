@@ -17,6 +17,7 @@ from kvorum import (
     ResultNotStoredError,
     UnavailableError,
 )
+from kvorum._time import now
 
 PENDING = {"once": "pending", "holder": "web-2", "id": "other", "renewed": False}
 DONE = {"once": "done", "id": "other", "result": "theirs"}
@@ -155,6 +156,22 @@ def test_the_blocking_client_refuses_a_coroutine_and_frees_the_key(mock: Mock) -
     with Kvorum(node.url, timeout=LONG) as kv:
         pytest.raises(TypeError, kv.once, "k", lambda: asyncio.sleep(0)).match("AsyncKvorum")
     assert not node.stored
+
+
+def test_a_runner_renews_a_lease_that_has_lapsed(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def stall() -> str:
+        monkeypatch.setattr("kvorum._lease.now", lambda: now() + 25)
+        await asyncio.to_thread(until, lambda: node.stored["k"]["value"]["renewed"])
+        return "paid"
+
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            assert await kv.once("k", stall) == "paid"
+
+    node = mock("store")
+    asyncio.run(main())
 
 
 def test_waiters_share_the_result_of_a_runner_that_renews_its_lease(
