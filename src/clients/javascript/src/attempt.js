@@ -65,6 +65,7 @@ export class Attempt {
   #ended = new Deferred();
   /** False for a large upload, and for a write without an id, which could undo a later one. */
   #mayOutliveCalls = true;
+  #hasWrites = false;
   /**
    * The calls of each item without a result, by the item's number.
    * @type {Map<number, Call[]>}
@@ -106,15 +107,33 @@ export class Attempt {
     const cluster = this.#cluster;
     cluster.healthChecks.monitorSilence(this.endpoint);
     const hasRoom = cluster.abandonedAttempts < MAX_ABANDONED_ATTEMPTS;
-    if (hasRoom && this.#mayOutliveCalls && this.#exchange.unref()) {
-      cluster.abandonedAttempts++;
-      const timeout = OVERDUE_FACTOR * this.endpoint.latencyLimit - this.idleTime();
-      const hasEnded = await wait(this.#ended.promise, timeout, { ref: false });
-      cluster.abandonedAttempts--;
-      // A node can pass probes while its calls hang.
-      if (!hasEnded && this.#exchange.status === 0) this.endpoint.avoid();
+    if (!hasRoom || !this.#mayOutliveCalls) {
+      this.close();
+    } else if (this.#hasWrites && this.#exchange.isBuffered) {
+      // The write would arrive after later ones. A probe opens the next call's connection instead.
+      this.close();
+      if (cluster.signal.aborted) return;
+      const probe = new Exchange(cluster, this.endpoint);
+      await this.#drain(probe, Promise.allSettled([probe.probe()]));
+    } else {
+      await this.#drain(this.#exchange, this.#ended.promise);
     }
-    this.close();
+  }
+
+  /**
+   * @param {Exchange} exchange
+   * @param {Promise<unknown>} ended
+   */
+  async #drain(exchange, ended) {
+    if (exchange.unref()) {
+      this.#cluster.abandonedAttempts++;
+      const timeout = OVERDUE_FACTOR * this.endpoint.latencyLimit - this.idleTime();
+      const hasEnded = await wait(ended, timeout, { ref: false });
+      this.#cluster.abandonedAttempts--;
+      // A node can pass probes while its calls hang.
+      if (!hasEnded && exchange.status === 0) this.endpoint.avoid();
+    }
+    exchange.close();
   }
 
   async run() {
@@ -166,6 +185,7 @@ export class Attempt {
     const uploadTime = this.#uploadTime({ bytes, timeout, rate: FAST_BYTES_PER_MILLI });
     const window = this.endpoint.latencyLimit + WINDOW_PER_ITEM * calls.length + uploadTime;
     const body = calls.map((call) => this.#toLine(call, window)).join('');
+    this.#hasWrites = calls.some(({ write }) => write);
     this.#mayOutliveCalls =
       bytes <= MAX_ABANDONED_BYTES && calls.every(({ write }) => !write || write.canRepeat);
     /** @type {Record<string, string>} */

@@ -39,6 +39,11 @@ export class Exchange {
     return this.#response?.header('content-type')?.toLowerCase() ?? '';
   }
 
+  /** Whether close() would still keep the request from the node. */
+  get isBuffered() {
+    return this.#pending?.isBuffered?.() ?? false;
+  }
+
   close() {
     this.isClosed = true;
     this.#removeAbortListener();

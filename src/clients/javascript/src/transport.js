@@ -10,7 +10,13 @@
  *   end
  */
 
-/** @typedef {{ response: Promise<HttpResponse>, abort(): void, unref?(): void }} PendingRequest */
+/**
+ * @typedef {object} PendingRequest
+ * @property {Promise<HttpResponse>} response
+ * @property {() => void} abort
+ * @property {() => void} [unref]
+ * @property {() => boolean} [isBuffered] whether a part of it has yet to leave the process
+ */
 
 /**
  * @typedef {object} Transport

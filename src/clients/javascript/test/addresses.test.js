@@ -77,3 +77,23 @@ test('a call follows a name that has moved while lookups are slow', async (t) =>
   lookups[1](null, [IPV4]);
   assert.equal(await read, 1);
 });
+
+test('a write whose caller gives up before it has a connection is never sent', async (t) => {
+  stopClock(t);
+  const node = await mock(t);
+  node.server.prependListener('request', (_, response) => response.setHeader('Connection', 'close'));
+  const abort = new AbortController();
+  const lookup = t.mock.method(dns, 'lookup', (/** @type {any[]} */ ...args) => process.nextTick(args.at(-1), null, [IPV4]));
+  const kv = connect(t, `late.test:${node.url.split(':')[1]}`);
+  await kv.get('k');
+  lookup.mock.mockImplementationOnce((/** @type {any[]} */ ...args) => {
+    process.nextTick(() => abort.abort());
+    setImmediate(args.at(-1), null, [IPV4]);
+  });
+
+  await assert.rejects(kv.putIfAbsent('k', 1, { signal: abort.signal }), { code: 'aborted' });
+  await kv.delete('k');
+  await kv.get('k');
+
+  assert.deepEqual(node.items.map(({ op }) => op), ['get', 'delete', 'get']);
+});

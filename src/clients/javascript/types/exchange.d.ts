@@ -18,6 +18,8 @@ export class Exchange {
     /** The response's status, or 0 before there is one. */
     get status(): number;
     get contentType(): string;
+    /** Whether close() would still keep the request from the node. */
+    get isBuffered(): boolean;
     close(): void;
     /** Lets the process exit while the request is open. Returns false if the transport cannot. */
     unref(): boolean;

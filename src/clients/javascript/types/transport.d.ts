@@ -6,7 +6,13 @@
  * @property {() => Promise<string | undefined>} read returns the next chunk, or undefined at the
  *   end
  */
-/** @typedef {{ response: Promise<HttpResponse>, abort(): void, unref?(): void }} PendingRequest */
+/**
+ * @typedef {object} PendingRequest
+ * @property {Promise<HttpResponse>} response
+ * @property {() => void} abort
+ * @property {() => void} [unref]
+ * @property {() => boolean} [isBuffered] whether a part of it has yet to leave the process
+ */
 /**
  * @typedef {object} Transport
  * @property {boolean} mayResend whether a request can be sent twice without the client's knowledge
@@ -43,8 +49,12 @@ export type HttpResponse = {
 };
 export type PendingRequest = {
     response: Promise<HttpResponse>;
-    abort(): void;
-    unref?(): void;
+    abort: () => void;
+    unref?: (() => void) | undefined;
+    /**
+     * whether a part of it has yet to leave the process
+     */
+    isBuffered?: (() => boolean) | undefined;
 };
 export type Transport = {
     /**

@@ -70,7 +70,12 @@ export class NodeTransport {
       request.on('error', reject);
     });
     request.end(body);
-    return { response, abort: () => request.destroy(), unref: () => unref(request) };
+    return {
+      response,
+      abort: () => request.destroy(),
+      unref: () => unref(request),
+      isBuffered: () => !request.writableFinished,
+    };
   }
 
   /** @param {string} url */
