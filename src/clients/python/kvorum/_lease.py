@@ -104,6 +104,8 @@ class Lease:
         self._may_own_key = False
         # Whether a write without a read has an unknown outcome, and no read has succeeded since.
         self._is_blind_write_in_doubt = False
+        # Whether a read of this acquisition has shown that the cluster works.
+        self._has_read = False
         self._etag: str | None = None
         self._expires_at = 0.0
         self._leaps = LeapDetector()
@@ -171,7 +173,11 @@ class Lease:
         if self._is_blind_write_in_doubt:
             session.runtime.spawn(self._free_after_outage, name="kvorum-cleanup")
         elif self._may_own_key:
-            await session.clean_up(lambda: self._try_to_free_key(session), cause, then=recheck)
+            # The cluster may be down, and a caller's own deadline matters most then.
+            is_exiting = isinstance(cause, (KeyboardInterrupt, SystemExit))
+            is_brief = not (self._has_read or self._etag or is_exiting)
+            free = partial(self._try_to_free_key, session)
+            await session.clean_up(free, cause, then=recheck, is_brief=is_brief)
 
     def _value(self, *, renewed: bool) -> Json:
         return {"holder": self._holder, "id": self._id, "renewed": renewed}
@@ -261,7 +267,9 @@ class Lease:
         return await self._session.execute(self._read_operation(), self._session.settings.timeout)
 
     async def _take(self) -> None:
-        await self._claim(await self._read(), self._session.settings.timeout)
+        found = await self._read()
+        self._has_read = True
+        await self._claim(found, self._session.settings.timeout)
 
     async def _claim(self, found: Entry | None, timeout: float) -> None:
         self._is_blind_write_in_doubt = False

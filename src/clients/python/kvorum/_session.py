@@ -31,6 +31,7 @@ _DEFAULT_CONNECTIONS = 32
 _LONGEST_WAIT_IN_HANDLER = 2.5
 # How long a cleanup may delay an interrupt or a cancellation.
 _CLEANUP_WAIT = 1
+_BRIEF_CLEANUP_WAIT = 0.05
 
 
 class Session:
@@ -103,7 +104,9 @@ class Session:
             if self._stops_when_idle and not self._in_flight:
                 self.stop()
 
-    async def clean_up(self, work: Work, cause: BaseException, *, then: Work | None = None) -> bool:
+    async def clean_up(
+        self, work: Work, cause: BaseException, *, then: Work | None = None, is_brief: bool = False
+    ) -> bool:
         """Works in the background, where no further interrupt can stop that.
 
         Waits a moment for `work`, while close() also waits for `then`. Returns whether they began.
@@ -128,7 +131,8 @@ class Session:
             return False
         # An interrupt often ends the process. A coroutine that is being destroyed cannot wait.
         if not isinstance(cause, (KvorumError, GeneratorExit)):
-            await worked.wait_for(lambda: has_worked, now() + _CLEANUP_WAIT)
+            wait = _BRIEF_CLEANUP_WAIT if is_brief else _CLEANUP_WAIT
+            await worked.wait_for(lambda: has_worked, now() + wait)
         return True
 
     async def call(self, operation: Operation, timeout: float) -> Entry | None:

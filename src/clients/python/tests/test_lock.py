@@ -140,6 +140,25 @@ def test_a_cancelled_acquisition_is_released_even_if_its_write_lands_late(mock: 
     assert not node.stored
 
 
+def test_an_outage_does_not_hold_up_the_cancellation_of_a_first_write(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=2 * LONG) as kv:
+            await kv.get("k")
+            node.awake.clear()
+            acquiring = asyncio.ensure_future(kv.lock("report", max_wait=LONG))
+            await asyncio.to_thread(until, lambda: len(node.items) > 1)
+            acquiring.cancel()
+            done, _ = await asyncio.wait([acquiring], timeout=LONG)
+            node.awake.set()
+            assert done
+
+    node = mock("store")
+    monkeypatch.setattr("kvorum._session._CLEANUP_WAIT", 2 * LONG)
+    asyncio.run(main())
+
+
 def test_a_cancelled_release_is_completed_and_keeps_the_minimum_hold(mock: Mock) -> None:
     async def main() -> None:
         async with AsyncKvorum(node.url, timeout=LONG, retry_writes=False) as kv:
