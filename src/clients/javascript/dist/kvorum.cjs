@@ -873,6 +873,10 @@ var Exchange = class {
   get contentType() {
     return this.#response?.header("content-type")?.toLowerCase() ?? "";
   }
+  /** Whether close() would still keep the request from the node. */
+  get isBuffered() {
+    return this.#pending?.isBuffered?.() ?? false;
+  }
   close() {
     this.isClosed = true;
     this.#removeAbortListener();
@@ -1789,6 +1793,7 @@ var Attempt = class {
   #ended = new Deferred();
   /** False for a large upload, and for a write without an id, which could undo a later one. */
   #mayOutliveCalls = true;
+  #hasWrites = false;
   /**
    * The calls of each item without a result, by the item's number.
    * @type {Map<number, Call[]>}
@@ -1825,14 +1830,30 @@ var Attempt = class {
     const cluster = this.#cluster;
     cluster.healthChecks.monitorSilence(this.endpoint);
     const hasRoom = cluster.abandonedAttempts < MAX_ABANDONED_ATTEMPTS;
-    if (hasRoom && this.#mayOutliveCalls && this.#exchange.unref()) {
-      cluster.abandonedAttempts++;
-      const timeout = OVERDUE_FACTOR * this.endpoint.latencyLimit - this.idleTime();
-      const hasEnded = await wait(this.#ended.promise, timeout, { ref: false });
-      cluster.abandonedAttempts--;
-      if (!hasEnded && this.#exchange.status === 0) this.endpoint.avoid();
+    if (!hasRoom || !this.#mayOutliveCalls) {
+      this.close();
+    } else if (this.#hasWrites && this.#exchange.isBuffered) {
+      this.close();
+      if (cluster.signal.aborted) return;
+      const probe = new Exchange(cluster, this.endpoint);
+      await this.#drain(probe, Promise.allSettled([probe.probe()]));
+    } else {
+      await this.#drain(this.#exchange, this.#ended.promise);
     }
-    this.close();
+  }
+  /**
+   * @param {Exchange} exchange
+   * @param {Promise<unknown>} ended
+   */
+  async #drain(exchange, ended) {
+    if (exchange.unref()) {
+      this.#cluster.abandonedAttempts++;
+      const timeout = OVERDUE_FACTOR * this.endpoint.latencyLimit - this.idleTime();
+      const hasEnded = await wait(ended, timeout, { ref: false });
+      this.#cluster.abandonedAttempts--;
+      if (!hasEnded && exchange.status === 0) this.endpoint.avoid();
+    }
+    exchange.close();
   }
   async run() {
     try {
@@ -1877,6 +1898,7 @@ var Attempt = class {
     const uploadTime = this.#uploadTime({ bytes, timeout, rate: FAST_BYTES_PER_MILLI });
     const window = this.endpoint.latencyLimit + WINDOW_PER_ITEM * calls.length + uploadTime;
     const body = calls.map((call) => this.#toLine(call, window)).join("");
+    this.#hasWrites = calls.some(({ write }) => write);
     this.#mayOutliveCalls = bytes <= MAX_ABANDONED_BYTES && calls.every(({ write }) => !write || write.canRepeat);
     const headers = { ...BATCH_HEADERS, ...this.#options.headers };
     if (calls.length > 1) headers["X-Kvorum-Order"] = "any";
@@ -5495,7 +5517,12 @@ var NodeTransport = class {
       request.on("error", reject);
     });
     request.end(body);
-    return { response, abort: () => request.destroy(), unref: () => unref(request) };
+    return {
+      response,
+      abort: () => request.destroy(),
+      unref: () => unref(request),
+      isBuffered: () => !request.writableFinished
+    };
   }
   /** @param {string} url */
   mayHaveMoved(url) {
