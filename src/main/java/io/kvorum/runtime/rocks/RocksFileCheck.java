@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Options;
@@ -17,6 +19,7 @@ import org.rocksdb.SstFileReader;
 /** Verifies a table's files by name. The open database would not notice damage to what it read only when it opened them. */
 final class RocksFileCheck {
     private static final String MANIFEST = "MANIFEST-";
+    private static final Pattern FAILED_OPEN = Pattern.compile("open a file for random read: .*?([0-9]+\\.sst)");
 
     private RocksFileCheck() {}
 
@@ -30,6 +33,12 @@ final class RocksFileCheck {
                 .forEach(name -> sizes.put(name, live.manifestFileSize));
         db.getLiveFilesMetaData().forEach(file -> sizes.put(withoutSlash(file.fileName()), file.size()));
         return sizes;
+    }
+
+    /** Whether a read has failed for lack of an SST file. RocksDB opens most files late, and calls that an I/O error. */
+    static boolean isMissingFile(RocksDBException e, Path directory) {
+        Matcher open = FAILED_OPEN.matcher(String.valueOf(e.getMessage()));
+        return open.find() && Files.isDirectory(directory) && Files.notExists(directory.resolve(open.group(1)));
     }
 
     private static String withoutSlash(String name) {

@@ -237,7 +237,8 @@ final class RocksTable implements Table {
             return noDescriptor(e);
         }
         Status status = e.getStatus();
-        if (status != null && status.getCode() == Status.Code.Corruption) {
+        if ((status != null && status.getCode() == Status.Code.Corruption)
+                || RocksFileCheck.isMissingFile(e, directory)) {
             return new DamagedTableException(e.getMessage(), e);
         }
         if (status != null && status.getSubCode() == Status.SubCode.NoSpace) {

@@ -512,6 +512,30 @@ class RocksTableTest extends TableContract {
     }
 
     @Test
+    void a_read_that_must_open_a_missing_file_meets_damage() throws IOException {
+        // A start opens only 16 files, and the others when they are first read.
+        int files = 40;
+        Table written = restart().create(1);
+        for (byte key = 0; key < files; key++) {
+            written.apply(List.of(new Table.Row(new byte[] {key}, new byte[] {1})));
+            written.flush();
+        }
+        Table table = restart().open(1);
+        for (String name : table.fileSizes().keySet()) {
+            if (name.endsWith(".sst")) {
+                Files.move(directory.resolve("table-1").resolve(name), directory.resolve(name));
+            }
+        }
+
+        assertThatThrownBy(() -> {
+                    for (byte key = 0; key < files; key++) {
+                        table.get(new byte[] {key});
+                    }
+                })
+                .isInstanceOf(DamagedTableException.class);
+    }
+
+    @Test
     void files_that_a_compaction_has_replaced_are_not_missed() throws IOException {
         DiskStore store = create();
         overwriteAndFlush(store, 2);
