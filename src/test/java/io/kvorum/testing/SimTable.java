@@ -49,6 +49,7 @@ public final class SimTable implements Table {
 
     /** Simulates a smaller compaction backlog, at which writes are still accepted. */
     private boolean isLagging;
+    private boolean isFileUnreadable;
 
     /** Null until {@link #failCompaction}. */
     private DamagedTableException compactionDamage;
@@ -245,6 +246,11 @@ public final class SimTable implements Table {
         return Optional.ofNullable(compactionDamage);
     }
 
+    /** Lets {@link #verifyFile} meet an I/O error. */
+    public void failVerification() {
+        isFileUnreadable = true;
+    }
+
     /** Lets a compaction meet a bad block. */
     public void failCompaction() {
         compactionDamage = new DamagedTableException("a compaction met a damaged block", null);
@@ -257,6 +263,9 @@ public final class SimTable implements Table {
 
     @Override
     public void verifyFile(String name) throws IOException {
+        if (isFileUnreadable) {
+            throw new DamagedTableException("Input/output error", null, true);
+        }
         new SimTable(disk, name, random, shouldInject).load();
     }
 }

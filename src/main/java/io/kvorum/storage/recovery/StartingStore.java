@@ -226,6 +226,11 @@ final class StartingStore {
                 suspect = null;
             }
         } catch (DamagedTableException e) {
+            if (e.isIoError() && !skips.isSalvaging()) {
+                throw new StorageException(
+                        StorageException.Kind.IO,
+                        "Cannot read " + Tables.name(named) + " (" + e.getMessage() + "). Check the disk");
+            }
             goPast(named, e.getMessage());
             copiedBytes = 0;
             copy(suspect);
