@@ -400,6 +400,7 @@ final class NodeWiring {
         LOG.info("The data directory is {}", directory.toAbsolutePath().normalize());
         StartingAccess.requireAccountsIfSecured(config, access, disk);
         healingMark = new HealingMark(disk, tables);
+        healingMark.recover();
         if (mode == StartMode.HEAL) {
             healingMark.begin(clock.wallMillis());
         } else if (mode == StartMode.VERIFY) {

@@ -21,30 +21,35 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The record of a node's last healing, {@code healed.json}: its time, and which copies of damaged files it made. The next
- * healing deletes those copies and no others. Copies whose origin a crash has left in doubt are kept. Each start has its
- * own instance. All methods block.
+ * healing deletes those copies and no others. All methods block.
  */
 public final class HealingMark {
     private static final Logger LOG = LoggerFactory.getLogger(HealingMark.class);
     /** The scrub must not adopt this file, because it would undo a change that bypasses the store. */
     private static final String FILE = "healed.json";
 
-    private static final int MAX_BYTES = 4_096;
+    private static final int MAX_BYTES = 65_536;
+    /** An interrupted healing may be repeated, but each attempt can leave a copy. */
+    private static final int MAX_ATTEMPTS = 3;
+
     private static final Pattern COPY = Pattern.compile(".+\\.damaged-([0-9]+)");
 
     private final Disk disk;
     private final Tables tables;
-    /** The stamps of the copies that existed when this start began to heal; null in any other start. */
-    private Set<String> stampsBefore;
 
     /**
      * The file's content.
      *
-     * @param isFinished false until a start has succeeded, so that a healing that was interrupted may be repeated
-     * @param stamps the numbers that end the names of the healing's copies
+     * @param attempts how often the healing has begun; 0 once a start has succeeded
+     * @param isOpen whether the last attempt's copies have yet to be recorded
+     * @param stamps the numbers that end the names of the healing's copies, or while it is open, of all other copies
      */
-    private record Content(long millis, boolean isFinished, Collection<String> stamps) {
-        static final Content NONE = new Content(0, true, List.of());
+    private record Content(long millis, long attempts, boolean isOpen, Collection<String> stamps) {
+        static final Content NONE = new Content(0, 0, false, List.of());
+
+        boolean mayBeRepeated() {
+            return attempts > 0 && attempts < MAX_ATTEMPTS;
+        }
     }
 
     public HealingMark(Disk disk, Tables tables) {
@@ -52,15 +57,40 @@ public final class HealingMark {
         this.tables = tables;
     }
 
-    /** Returns the time of the last healing if it has finished, and otherwise 0. */
+    /** Returns the time of the last healing, or 0 if it was interrupted and may be repeated. */
     long healedMillis() throws IOException {
         Content last = read();
-        return last.isFinished() ? last.millis() : 0;
+        return last.mayBeRepeated() ? 0 : last.millis();
     }
 
-    /** Deletes the copies of the previous healing, and records this one. Call it before the salvage. */
+    /** Records the copies of an interrupted healing. Call it first in every start, before a manual salvage can add others. */
+    public void recover() throws IOException {
+        try {
+            Content last = read();
+            if (last.isOpen()) {
+                write(new Content(last.millis(), last.attempts(), false, stampsExcept(last.stamps())));
+            }
+        } catch (IOException e) {
+            // A full disk must not fail the start, and an open record would claim the copies of a later salvage.
+            LOG.warn("{} could not be updated, and is deleted: {}", FILE, e.getMessage());
+            disk.delete(FILE);
+        }
+    }
+
+    /**
+     * Deletes the copies of the previous healing, and records this one. Call it before the salvage. A repeated attempt
+     * deletes nothing, because only the first attempt's copies may have the original files.
+     */
     public void begin(long nowMillis) throws IOException {
-        Collection<String> own = read().stamps();
+        Content last = read();
+        Collection<String> own = last.isOpen() ? List.of() : last.stamps();
+        if (!last.mayBeRepeated()) {
+            delete(own);
+        }
+        write(new Content(nowMillis, last.mayBeRepeated() ? last.attempts() + 1 : 1, true, stampsExcept(own)));
+    }
+
+    private void delete(Collection<String> own) throws IOException {
         for (String name : disk.list()) {
             if (stampOf(name).filter(own::contains).isPresent()) {
                 disk.delete(name);
@@ -71,8 +101,6 @@ public final class HealingMark {
                 tables.deleteSetAside(name);
             }
         }
-        stampsBefore = stamps();
-        write(new Content(nowMillis, false, List.of()));
     }
 
     /**
@@ -84,10 +112,9 @@ public final class HealingMark {
         Content last = Content.NONE;
         try {
             last = read();
-            if (!last.isFinished()) {
-                Set<String> made = stamps();
-                made.removeIf(stamp -> stampsBefore == null || stampsBefore.contains(stamp));
-                write(new Content(last.millis(), true, made));
+            if (last.attempts() > 0) {
+                Collection<String> own = last.isOpen() ? stampsExcept(last.stamps()) : last.stamps();
+                write(new Content(last.millis(), 0, false, own));
             }
         } catch (IOException e) {
             LOG.warn("{} could not be updated: {}", FILE, e.getMessage());
@@ -95,9 +122,10 @@ public final class HealingMark {
         return last.millis();
     }
 
-    private Set<String> stamps() throws IOException {
+    private Set<String> stampsExcept(Collection<String> excluded) throws IOException {
         return Stream.concat(disk.list().stream(), tables.listSetAside().stream())
                 .flatMap(name -> stampOf(name).stream())
+                .filter(stamp -> !excluded.contains(stamp))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
@@ -115,7 +143,8 @@ public final class HealingMark {
             SealedJson json = SealedJson.parse(in.readNBytes(MAX_BYTES));
             return new Content(
                     json.number("healedMillis"),
-                    json.number("finished") == 1,
+                    json.number("attempts"),
+                    json.number("open") == 1,
                     List.of(json.text("copies").split(",", -1)));
         } catch (MalformedRecordException e) {
             return Content.NONE;
@@ -125,7 +154,8 @@ public final class HealingMark {
     private void write(Content content) throws IOException {
         SealedJson json = new SealedJson()
                 .put("healedMillis", content.millis())
-                .put("finished", content.isFinished() ? 1 : 0)
+                .put("attempts", content.attempts())
+                .put("open", content.isOpen() ? 1 : 0)
                 .put("copies", String.join(",", content.stamps()));
         Durable.replace(disk, FILE, json.seal());
     }

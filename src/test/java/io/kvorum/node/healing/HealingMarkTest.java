@@ -30,14 +30,34 @@ class HealingMarkTest {
         disk.close();
     }
 
-    private HealingMark start() {
-        return new HealingMark(disk, new RocksTables(directory, 0));
+    private HealingMark start() throws IOException {
+        HealingMark mark = new HealingMark(disk, new RocksTables(directory, 0));
+        mark.recover();
+        return mark;
     }
 
     private List<Path> salvage(int stamp) throws IOException {
         Path table = Files.createDirectory(directory.resolve("table-1.damaged-" + stamp));
         Files.createFile(table.resolve("CURRENT"));
         return List.of(table, Files.createFile(directory.resolve("snapshot.json.damaged-" + stamp)));
+    }
+
+    @Test
+    void a_crash_loop_meets_the_daily_limit_and_the_next_healing_deletes_its_copies() throws IOException {
+        List<Path> manual = salvage(9);
+        List<Path> own = new ArrayList<>();
+        for (int attempt = 1; attempt <= 3; attempt++) {
+            assertThat(start().healedMillis()).isZero();
+            start().begin(attempt);
+            own.addAll(salvage(attempt));
+        }
+        assertThat(start().healedMillis()).isEqualTo(3);
+        assertThat(own).allMatch(Files::exists);
+
+        start().begin(4);
+
+        assertThat(own).noneMatch(Files::exists);
+        assertThat(manual).allMatch(Files::exists);
     }
 
     @Test
