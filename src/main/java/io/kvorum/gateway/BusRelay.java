@@ -49,22 +49,12 @@ public final class BusRelay {
         /** Null while the node answers by itself. */
         private volatile BusRelay relay;
 
-        private volatile boolean hasClients;
-
         public void set(BusRelay relayOrNull) {
             relay = relayOrNull;
         }
 
-        /** Whether any request has arrived over the event bus. */
-        public boolean hasClients() {
-            return hasClients;
-        }
-
         /** Returns the relay for a request that has arrived, or null. */
         BusRelay forRequest() {
-            if (!hasClients) {
-                hasClients = true;
-            }
             return relay;
         }
     }

@@ -13,7 +13,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * A buffer that collects a streamed response for HTTP/1.0, which has no chunked encoding. With a content length, every
+ * A buffer that collects a streamed response for a signature, or for HTTP/1.0, which has no chunked encoding. With a content length, every
  * client and proxy notices a truncated body. A response too long to buffer stays a stream, whose truncation shows only
  * as a TCP reset ({@link BodyStream}). Used on one event loop.
  */
@@ -22,6 +22,7 @@ final class CollectedAnswer {
 
     private final Exchange exchange;
     private final Answer stream;
+    private final long maxBytes;
     private final boolean overTls;
     private final LongConsumer memory;
     private final Queue<byte[]> pieces = new ArrayDeque<>();
@@ -32,9 +33,10 @@ final class CollectedAnswer {
      * @param memory receives the number of additional bytes buffered, and may refuse them by throwing a
      *     {@link KvorumException}
      */
-    CollectedAnswer(Exchange exchange, Answer stream, boolean overTls, LongConsumer memory) {
+    CollectedAnswer(Exchange exchange, Answer stream, long maxBytes, boolean overTls, LongConsumer memory) {
         this.exchange = exchange;
         this.stream = stream;
+        this.maxBytes = maxBytes;
         this.overTls = overTls;
         this.memory = memory;
     }
@@ -71,10 +73,10 @@ final class CollectedAnswer {
     }
 
     private void requireRoom(int more) {
-        if (bytes > MAX_BYTES) {
+        if (bytes > maxBytes) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
-                    "The key list exceeds " + MAX_BYTES
+                    "The key list exceeds " + maxBytes
                             + " bytes, the limit for HTTP/1.0 over TLS."
                             + " Paginate with \"limit\" and \"after\", or use HTTP/1.1 (in nginx, set proxy_http_version 1.1)");
         }

@@ -259,7 +259,8 @@ final class ServerExchange implements Exchange {
 
     @Override
     public boolean streamsResponses() {
-        return request.version() != HttpVersion.HTTP_1_0;
+        // A response's signature is a header, and covers the whole body.
+        return request.version() != HttpVersion.HTTP_1_0 && !auth.isSigned();
     }
 
     @Override
@@ -441,8 +442,9 @@ final class ServerExchange implements Exchange {
 
     void respond(Answer answer) {
         boolean isFiniteStream = answer.rest() != null && !isFollowing();
-        if (isFiniteStream && request.version() == HttpVersion.HTTP_1_0 && !method().equals(HttpMethod.HEAD)) {
-            new CollectedAnswer(this, answer, TlsState.of(request.connection()) != null, this::reserveMemory)
+        if (isFiniteStream && !streamsResponses() && !method().equals(HttpMethod.HEAD)) {
+            long maxBytes = auth.isSigned() ? Long.MAX_VALUE : CollectedAnswer.MAX_BYTES;
+            new CollectedAnswer(this, answer, maxBytes, TlsState.of(request.connection()) != null, this::reserveMemory)
                     .collect()
                     .onComplete(this::send, this::fail);
         } else {

@@ -81,26 +81,19 @@ final class Healing implements AutoCloseable {
         if (files.stale() > 0) {
             return Optional.of("a file failed to reload, and would fail a restart too");
         }
-        if (shared.relays().hasClients() && !canRelay()) {
-            return Optional.of(
-                    "its event bus clients have no account at the other members, so it needs a restart with storage.salvage="
-                            + config.node().id());
-        }
         return Optional.empty();
-    }
-
-    private boolean canRelay() {
-        return config.access().bus() && !shared.access().refusesAnonymous();
     }
 
     /** Runs the restart while these members answer the node's event bus requests, and closes afterwards. */
     Future<Void> relayDuring(List<Member> members, Supplier<Future<Void>> restart) {
-        if (!canRelay()) {
+        if (!config.access().bus()) {
             close();
             return restart.get();
         }
         MemberApi api = new MemberApi(
-                wire, members, RequestRules.busTimeoutMillis(config.quorum().maxTimeoutMs()));
+                MemberApi.asMember(config.node().id(), LoopPorts.guarded(wire, shared)),
+                members,
+                RequestRules.busTimeoutMillis(config.quorum().maxTimeoutMs()));
         BusRelay relay = new BusRelay(api, loop, scheduler, shared.clock());
         // These routes cover the time in which the node has none. They relay to the end, so they have their own slot.
         BusRelay.Slot always = new BusRelay.Slot();

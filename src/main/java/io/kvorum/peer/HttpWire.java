@@ -171,7 +171,10 @@ public final class HttpWire implements Wire, AutoCloseable {
      */
     private static boolean isFromIntendedNode(Call call, HttpClientResponse response) {
         String node = call.headers().get(InternalHeaders.RECEIVER);
-        return node == null ? response.statusCode() == OK : node.equals(response.getHeader(InternalHeaders.NODE));
+        // Responses of the client API, to which requests are relayed, name no node.
+        return node == null || call.path().startsWith("/kv")
+                ? response.statusCode() == OK
+                : node.equals(response.getHeader(InternalHeaders.NODE));
     }
 
     private Future<HttpClientRequest> connect(Call call, RequestOptions options, HttpClient httpClient) {

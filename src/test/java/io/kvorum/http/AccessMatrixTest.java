@@ -61,7 +61,12 @@ class AccessMatrixTest {
     private final Map<String, String> bearers = new HashMap<>();
     private int sources;
 
-    private record Row(String method, String target, Map<String, Integer> statuses) {
+    /** @param receiver the node to which the request is relayed; null if it is no relay */
+    private record Row(String method, String target, Map<String, Integer> statuses, String receiver) {
+        Row(String method, String target, Map<String, Integer> statuses) {
+            this(method, target, statuses, null);
+        }
+
         String route() {
             return method + " " + target.replaceFirst("\\?.*", "");
         }
@@ -82,6 +87,22 @@ class AccessMatrixTest {
             }
         }
         return rows;
+    }
+
+    /** Only a member gains by relaying, only for lists and batches, and only at the node that it has addressed. */
+    private static List<Row> relays() throws IOException {
+        List<Row> relays = new ArrayList<>();
+        for (Row row : rows()) {
+            if (List.of("GET /kv", "POST /kv").contains(row.route())) {
+                Map<String, Integer> statuses = new HashMap<>(row.statuses());
+                statuses.put("member", 200);
+                relays.add(new Row(row.method(), row.target(), statuses, "node1"));
+                relays.add(new Row(row.method(), row.target(), row.statuses(), "node2"));
+            } else if (List.of("PUT /kv/:key", "POST /cluster/leave").contains(row.route())) {
+                relays.add(new Row(row.method(), row.target(), row.statuses(), "node1"));
+            }
+        }
+        return relays;
     }
 
     @Test
@@ -235,6 +256,7 @@ class AccessMatrixTest {
                 .pollDelay(Duration.ZERO)
                 .until(() -> Http.get(nodes.url("node1", "/health/serving")).status() == 200);
         List<Row> rows = rows();
+        rows.addAll(relays());
         List<String> wrong = new ArrayList<>();
         int together = bearers.containsKey(caller) ? REQUESTS_OF_A_SOURCE : rows.size();
         for (int first = 0; first < rows.size(); first += together) {
@@ -261,6 +283,9 @@ class AccessMatrixTest {
                 .map(PeerCall::route)
                 .filter(route -> body != null && row.route().equals(route.method() + " " + route.path()))
                 .forEach(route -> headers.put("Content-Type", route.type()));
+        if (row.receiver() != null) {
+            headers.put(InternalHeaders.RECEIVER, row.receiver());
+        }
         // Everybody claims to be a member; only some can prove it.
         headers.put(InternalHeaders.NODE, NODES.getOrDefault(caller, "node2"));
         headers.put(InternalHeaders.LEVEL, new SpokenLevels(99, 99, 1, 1).toString());

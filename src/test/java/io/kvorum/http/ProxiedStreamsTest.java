@@ -152,7 +152,8 @@ class ProxiedStreamsTest {
                 (exchange, method, arguments) -> false);
         Answer endless = Answer.stream(LINES, new byte[1], () -> Future.succeededFuture(new byte[1 << 20]));
 
-        Future<Answer> collected = new CollectedAnswer(read, endless, true, bytes -> {}).collect();
+        Future<Answer> collected =
+                new CollectedAnswer(read, endless, CollectedAnswer.MAX_BYTES, true, bytes -> {}).collect();
 
         assertThat(collected.cause()).hasMessageContaining("proxy_http_version 1.1");
     }

@@ -12,6 +12,8 @@ import io.kvorum.testing.Futures;
 import io.kvorum.testing.Http;
 import io.kvorum.testing.LoggedLines;
 import io.kvorum.testing.Pipes;
+import io.kvorum.testing.TestAccounts;
+import io.kvorum.testing.TestAuthority;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
@@ -21,6 +23,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.math.BigInteger;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,10 +35,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real nodes with damaged files, which no operator helps. */
 class HealingNodesTest extends NodesTest {
     private static final String HEALED = "kvorum_storage_last_healed_timestamp_seconds";
+    /** So large that a member would stream its response, were it not signed. */
+    private static final String LARGE = "v".repeat(100_000);
 
     private void damageSnapshot(String node) throws IOException {
         Path snapshot = directory.resolve(node).resolve("snapshot.json");
@@ -205,6 +212,69 @@ class HealingNodesTest extends NodesTest {
         assertThat(Futures.await(longPoll).body().getString("value")).isEqualTo("now");
         assertThat(nodes.node("node2").failure().isComplete()).isFalse();
         assertThat(IntStream.range(0, 100)).allMatch(i -> held("node2", "fill" + i) != null);
+    }
+
+    /** Restarts a new cluster with required accounts, and with a secret or a TLS mode by which its members prove themselves. */
+    private void startSecured(String proof) throws IOException {
+        nodes.withLongTimeouts().with("storage.engine=disk").start(3);
+        assertThat(Http.put(kv("node1", "large?w=all"), LARGE).status()).isEqualTo(200);
+        await().atMost(PATIENCE)
+                .until(() -> Http.patch(kv("node1", "first?add=1")).status() == 200);
+        List<String> ids = List.of("node1", "node2", "node3");
+        ids.forEach(nodes::stop);
+        TestAccounts accounts = new TestAccounts(directory.resolve("accounts.json"));
+        accounts.bearer("shop", "read:shop/");
+        TestAuthority authority = new TestAuthority(directory.resolve("certificates"));
+        Path secret = Files.writeString(directory.resolve("secret"), "s".repeat(32));
+        nodes.with("storage.engine=disk", accounts.setting())
+                .withPerNode(id -> proof.equals("secret")
+                        ? List.of("access.clusterSecretFile=" + secret)
+                        : authority.settings(proof, authority.node(id)));
+        ids.forEach(nodes::startWithoutAwaitingPeers);
+    }
+
+    private void deleteTableFiles(String node) throws IOException {
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(directory.resolve(node).resolve("table-1"), "*.sst")) {
+            for (Path file : files) {
+                // On Windows, a deleted file can keep its name while it is open.
+                Files.move(file, directory.resolve(node + file.getFileName()));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"secret", "required", "optional"})
+    @Tag("long")
+    void secured_nodes_heal_missing_table_files_while_running_and_at_a_start(String proof) throws IOException {
+        startSecured(proof);
+        KvClient client = KvClient.eventBus(nodes.vertx("node2"), "node2", PATIENCE);
+        await().atMost(PATIENCE).ignoreExceptions().until(() -> Futures.await(client.add("first", 1)) != null);
+        AtomicLong rounds = new AtomicLong();
+
+        deleteTableFiles("node2");
+
+        Path mark = directory.resolve("node2").resolve("healed.json");
+        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(20)).until(() -> {
+            assertThat(Futures.await(client.add("counter", 1)).value()).isEqualTo(rounds.incrementAndGet());
+            assertThat(Futures.await(client.count("large"))).isEqualTo(1);
+            JsonObject read = JsonObject.of("op", "get", "key", "large");
+            Message<JsonObject> batch = Futures.await(nodes.vertx("node2")
+                    .eventBus()
+                    .request(new Addresses("node2").kv("batch"), JsonObject.of("items", JsonArray.of(read, read))));
+            assertThat(batch.body().getJsonArray("answers"))
+                    .map(answer -> ((JsonObject) answer).getString("value"))
+                    .containsExactly(LARGE, LARGE);
+            return Files.exists(mark) && Files.readString(mark).contains("\"attempts\":0");
+        });
+
+        nodes.stop("node2");
+        // The daily limit would forbid a second healing.
+        Files.delete(mark);
+        Files.writeString(directory.resolve("node2").resolve("table-2").resolve("CURRENT"), "");
+        nodes.startWithoutAwaitingPeers("node2");
+
+        assertThat(directory.resolve("node2")).isDirectoryContaining("glob:**table-2.damaged-*");
     }
 
     private boolean hasHealed() {

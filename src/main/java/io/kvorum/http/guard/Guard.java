@@ -120,6 +120,20 @@ public final class Guard {
         return Caller.ANYBODY;
     }
 
+    /** Whether the sender of a relayed request proves to be a member, as it would on the internal routes. */
+    boolean isRelayedByMember(HttpServerRequest request, Need need, boolean isSigned) {
+        String id = request.getHeader(InternalHeaders.NODE);
+        if (id == null || !members.mayRelay(id, request)) {
+            return false;
+        }
+        TlsState state = tls == TlsMode.OFF ? null : TlsState.of(request.connection());
+        Certified certified = checkCertificate(state, request, need);
+        return isSigned
+                || (certified != null
+                        && id.equals(proof.claimedId(certified, id))
+                        && proof.objection(certified, id, state, need).isEmpty());
+    }
+
     /**
      * Counts a failed login and returns its penalty, or returns null for any other failure. A caller that sent no token
      * was not guessing.

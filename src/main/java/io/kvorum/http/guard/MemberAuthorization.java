@@ -61,6 +61,12 @@ final class MemberAuthorization {
         }
     }
 
+    /** Whether a node of the member list has addressed the request to this node. No other node may relay. */
+    boolean mayRelay(String id, HttpServerRequest request) {
+        Topology known = topology.get();
+        return known != null && known.isNode(id) && self.equals(request.getHeader(InternalHeaders.RECEIVER));
+    }
+
     private boolean takesStranger(Topology known, Need need, HttpServerRequest request) {
         String epoch = request.getHeader(InternalHeaders.EPOCH);
         boolean hasNews = epoch != null && WholeNumber.parse(epoch) > known.epoch();

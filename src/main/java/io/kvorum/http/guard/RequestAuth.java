@@ -6,6 +6,7 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.gateway.auth.Need;
 import io.kvorum.gateway.auth.Signatures;
 import io.kvorum.protocol.InternalHeaders;
+import io.kvorum.protocol.PeerCall;
 import io.kvorum.protocol.SignedCall;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -36,10 +37,22 @@ public final class RequestAuth {
 
     /** The request's verified signature; null if it has none. */
     private SignedCall signed;
+    /** Whether the request has the form of a relayed one, which says nothing about its sender. */
+    private boolean claimsRelay;
 
     public RequestAuth(Guard guard, HttpServerRequest request) {
         this.guard = guard;
         this.request = request;
+    }
+
+    /**
+     * Lets a healing member relay its event bus requests to this route. Call it before {@link #checkAccess}. Relays are
+     * plain JSON both ways, because a signature covers neither a streamed body nor the Accept header.
+     */
+    public void allowRelay() {
+        claimsRelay = request.headers().contains(InternalHeaders.RECEIVER)
+                && !request.headers().contains(HttpHeaders.ACCEPT)
+                && request.headers().getAll(HttpHeaders.CONTENT_TYPE).stream().allMatch(PeerCall.Route.JSON::equals);
     }
 
     /** Throws {@link KvorumException} unless the request meets the given requirement of its route. */
@@ -53,7 +66,7 @@ public final class RequestAuth {
             guard.requireOwnHostIfAnonymous(request);
             return;
         }
-        if (need.isForNodes()) {
+        if (need.isForNodes() || claimsRelay) {
             verifySignature();
         }
         checkCaller();
@@ -78,6 +91,11 @@ public final class RequestAuth {
      * check fails.
      */
     public void checkCaller() {
+        if (claimsRelay && guard.isRelayedByMember(request, need, signed != null)) {
+            // The event bus has no accounts, so its requests have this caller on their own node too.
+            caller = Caller.ANYBODY;
+            return;
+        }
         caller = guard.authenticate(request, need, signed != null);
         guard.authorize(caller, need, request);
     }
@@ -95,6 +113,10 @@ public final class RequestAuth {
     /** Returns the body, or a failure if the request's signature is for a different body. */
     public Future<byte[]> verifyBody(Future<byte[]> body) {
         return signed == null ? body : body.map(bytes -> Signatures.signedBody(signed, bytes));
+    }
+
+    public boolean isSigned() {
+        return signed != null;
     }
 
     /** Signs the response to a signed request. Call it after all internal headers have been set. */
