@@ -286,6 +286,7 @@ public final class SimNode {
         HealingWait wait = process.enableHealing(tables);
         wait.result().onSuccess(replicas -> restartToHeal());
         Future<Void> begun = inBackground(() -> {
+            mark.recover();
             if (isHealing) {
                 mark.begin(clock.wallMillis());
             }
