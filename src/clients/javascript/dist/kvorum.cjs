@@ -208,12 +208,17 @@ var Deadline = class {
   #createdAt = now();
   #tick = currentTick();
   #isStrict;
+  #transport;
   #servedAt = -Infinity;
   #queuedAt = 0;
   /** @type {Progress | undefined} */
   #queue;
-  /** @param {number | undefined} timeout */
-  constructor(timeout) {
+  /**
+   * @param {number | undefined} timeout
+   * @param {import('./transport.js').Transport} [transport]
+   */
+  constructor(timeout, transport) {
+    this.#transport = transport;
     this.timeout = timeout ?? DEFAULT_TIMEOUT;
     this.#isStrict = timeout !== void 0;
   }
@@ -227,7 +232,8 @@ var Deadline = class {
   }
   get startedAt() {
     if (this.#isStrict) return this.#createdAt;
-    return Math.max(this.#createdAt, this.#tick.endedAt, this.servedAt);
+    const resolvedAt = this.#transport?.resolvedAt?.() ?? -Infinity;
+    return Math.max(this.#createdAt, this.#tick.endedAt, this.servedAt, resolvedAt);
   }
   remaining() {
     return this.startedAt + this.timeout - now();
@@ -662,7 +668,7 @@ var Call = class {
     this.part = part;
     this.bytes = operation?.bytes ?? 0;
     this.write = operation && operation.op !== "get" ? new RetryableWrite(cluster, operation) : void 0;
-    this.deadline = new Deadline(timeout ?? cluster.settings.timeout);
+    this.deadline = new Deadline(timeout ?? cluster.settings.timeout, cluster.transport);
     if (signal?.aborted) {
       this.#abort(signal);
     } else if (cluster.signal.aborted) {
@@ -1273,11 +1279,13 @@ var Token = class {
 };
 
 // src/cluster.js
+var PREFETCH_INTERVAL = 1e3;
 var HOOK_ADVICE = "Requests go through the application's global fetch or its dispatcher, which may be a proxy. To bypass it, create the client with { direct: true }";
 var Cluster = class {
   #lifetime = new AbortController();
   #requestIdPrefix = "";
   #requestCount = 0;
+  #hasScheduledPrefetch = false;
   /** Aborts when the client has closed. */
   signal = this.#lifetime.signal;
   writeIds = new WriteIds();
@@ -1298,6 +1306,18 @@ var Cluster = class {
     this.settings = settings;
     this.token = new Token(settings.token);
     this.transport = transport;
+  }
+  /** Has each endpoint's name looked up once, so that a failover waits for no name server. */
+  prefetchNames() {
+    if (this.#hasScheduledPrefetch) return;
+    this.#hasScheduledPrefetch = true;
+    if (this.transport.prefetch && this.endpoints.length > 1) this.#schedulePrefetch();
+  }
+  #schedulePrefetch() {
+    this.schedule(PREFETCH_INTERVAL, () => {
+      if (!this.endpoints.every(({ url }) => this.transport.prefetch?.(url)))
+        this.#schedulePrefetch();
+    });
   }
   nextRequestId() {
     this.#requestIdPrefix ||= randomHex();
@@ -1437,6 +1457,7 @@ var MIN_PIPELINE_BACKLOG = 8;
 var MAX_PIPELINE_CALLS = 128;
 var MAX_PIPELINE_BYTES = 64 * 1024;
 var MAX_CONSECUTIVE_WRITES = 4;
+var ADD_LOOKAHEAD = 64;
 var KeyQueues = class {
   /** @type {Map<string, KeyQueue>} */
   #queues = /* @__PURE__ */ new Map();
@@ -1622,6 +1643,7 @@ function selectPipeline(waiting, maxWrites) {
   let writes = 0;
   let consecutiveWrites = 0;
   let writeLimit = maxWrites;
+  const takesAdds = hasOtherWrites(waiting);
   for (const entry of waiting) {
     const [call, slot] = entry;
     bytes += call.bytes;
@@ -1630,19 +1652,27 @@ function selectPipeline(waiting, maxWrites) {
     if (slot.kind === "exclusive") writeLimit = 1;
     if (writes > writeLimit || consecutiveWrites > MAX_CONSECUTIVE_WRITES) break;
     if (bytes > MAX_PIPELINE_BYTES || candidates.length === MAX_PIPELINE_CALLS) break;
-    if (!mayPipeline(call, slot)) break;
+    if (!mayPipeline(call, slot) || call.operation?.isAdd && !takesAdds) break;
     candidates.push(entry);
     if (!call.write && writes > 0) length = candidates.length;
   }
   return candidates.slice(0, length);
 }
+function hasOtherWrites(waiting) {
+  let index = 0;
+  for (const { write, operation } of waiting.keys()) {
+    if (index > 0 && write && !operation?.isAdd) return true;
+    if (++index === ADD_LOOKAHEAD) break;
+  }
+  return false;
+}
 function mayOvertake({ operation }, { placement }) {
   return Boolean(operation?.isAdd && placement.outbox?.sharesRequests);
 }
-function mayPipeline({ part, operation }, { hasPassed, placement }) {
+function mayPipeline({ part }, { hasPassed, placement }) {
   const { outbox, isUrgent, hasPredecessor, hasSuccessor } = placement;
   if (part || hasPredecessor || hasSuccessor || hasPassed || isUrgent) return false;
-  return !operation?.isAdd && Boolean(outbox?.sharesRequests);
+  return Boolean(outbox?.sharesRequests);
 }
 function kindOf({ write, operation }, { hasSuccessor }) {
   if (!write) return "read";
@@ -2093,6 +2123,7 @@ var Batch = class _Batch {
     return new UnavailableError(message, { requestId: this.#requestId });
   }
   async #attemptUntilDone() {
+    this.#cluster.prefetchNames();
     this.#cluster.retryBudget.deposit();
     this.#cluster.healthChecks.probeUnhealthy();
     await this.#awaitToken();
@@ -2916,7 +2947,7 @@ var Dispatcher = class {
   async close() {
     this.#intake.abort(closedError());
     const { timeout } = this.cluster.settings;
-    const deadline = new Deadline(timeout);
+    const deadline = new Deadline(timeout, this.cluster.transport);
     deadline.setQueue(this.#outbox);
     if (this.#running > 0) await deadline.wait(this.#drained.promise);
     if (this.#gracePeriods.size > 0)
@@ -4782,7 +4813,8 @@ var Update = class {
   constructor(dispatcher, request) {
     this.#dispatcher = dispatcher;
     this.#request = request;
-    this.#deadline = new Deadline(request.timeout ?? dispatcher.cluster.settings.timeout);
+    const { settings, transport } = dispatcher.cluster;
+    this.#deadline = new Deadline(request.timeout ?? settings.timeout, transport);
     this.#turn = request.mutex.join(request.key);
     this.#deadline.setQueue(this.#turn.progress);
     request.ticket.attach({ refuse: () => this.#refused.resolve() });
@@ -5327,6 +5359,8 @@ var import_node_url = require("node:url");
 
 // src/node/resolver.js
 var import_node_dns = __toESM(require("node:dns"), 1);
+var import_node_net = __toESM(require("node:net"), 1);
+var import_node_process = __toESM(require("node:process"), 1);
 var SLOW_LOOKUP = 50;
 var SLOW_MEMORY = 3e4;
 var MAX_HOSTS = 1024;
@@ -5344,6 +5378,8 @@ var Host = class {
   #pausedUntil = 0;
   /** Whether the latest connection got the last answer instead of a fresh one. */
   isUnconfirmed = false;
+  /** Whether any lookup has ended, even in a failure. */
+  wasLookedUp = false;
   #name;
   /**
    * @param {string} name
@@ -5352,6 +5388,9 @@ var Host = class {
   constructor(name, options) {
     this.#name = name;
     this.options = options;
+  }
+  get isPending() {
+    return Boolean(this.#pending);
   }
   async resolve() {
     if (!this.#last || now() >= this.#pausedUntil) {
@@ -5373,6 +5412,7 @@ var Host = class {
       this.#slowUntil = isSlow ? now() + SLOW_MEMORY : 0;
       this.#pausedUntil = isSlow ? now() + (now() - startedAt) : 0;
       this.#pending = void 0;
+      this.wasLookedUp = true;
       if (!fresh.error) this.#last = fresh;
       else if (fresh.error.code === "ENOTFOUND") this.#last = void 0;
       return this.#last ?? fresh;
@@ -5390,6 +5430,16 @@ function resolve2(name, options) {
   if (hosts.size > MAX_HOSTS) hosts.delete(leastRecent);
   return host.resolve();
 }
+function prefetch(name) {
+  if (import_node_net.default.isIP(name) || hosts.has(name)) return true;
+  if ([...hosts.values()].some((host) => host.isPending)) return false;
+  const hints = import_node_process.default.platform === "win32" ? 0 : import_node_dns.default.ADDRCONFIG;
+  void resolve2(name, import_node_net.default.getDefaultAutoSelectFamily?.() ? { hints, all: true } : { hints });
+  return true;
+}
+function wasLookedUp(name) {
+  return hosts.get(name)?.wasLookedUp ?? false;
+}
 function mayHaveMoved(name) {
   return hosts.get(name)?.isUnconfirmed ?? false;
 }
@@ -5401,16 +5451,37 @@ function lookUp(name, options) {
 
 // src/node/addresses.js
 var MAX_FAILED = 64;
+var MAX_FIRST_LOOKUP = 15e3;
 var AddressOrder = class {
   /** @type {string[]} each as "address port", the most recent failure last */
   #failed = [];
+  /** @type {Map<string, number>} by host, when its first lookup ended or will be overdue */
+  #firstLookupEnds = /* @__PURE__ */ new Map();
+  /** Returns when a connection last waited for a host's first lookup that was not overdue. */
+  resolvedAt() {
+    if (this.#firstLookupEnds.size === 0) return -Infinity;
+    return Math.min(now(), Math.max(...this.#firstLookupEnds.values()));
+  }
+  /**
+   * @param {string} name
+   * @param {import('node:dns').LookupOptions} options
+   */
+  #resolve(name, options) {
+    const answer = resolve2(name, options);
+    if (!this.#firstLookupEnds.has(name) && !wasLookedUp(name)) {
+      const overdueAt = now() + MAX_FIRST_LOOKUP;
+      this.#firstLookupEnds.set(name, overdueAt);
+      void answer.then(() => this.#firstLookupEnds.set(name, Math.min(now(), overdueAt)));
+    }
+    return answer;
+  }
   /**
    * @param {unknown} port
    * @returns {import('node:net').LookupFunction}
    */
   lookup(port) {
     const rank = (address) => this.#failed.indexOf(`${address} ${port}`);
-    return (hostname, options, callback) => void resolve2(hostname, options).then(({ error, found, family }) => {
+    return (hostname, options, callback) => void this.#resolve(hostname, options).then(({ error, found, family }) => {
       const sorted = Array.isArray(found) ? [...found].sort((a, b) => rank(a.address) - rank(b.address)) : found;
       callback(error, sorted, family);
     });
@@ -5527,6 +5598,13 @@ var NodeTransport = class {
   /** @param {string} url */
   mayHaveMoved(url) {
     return URL.canParse(url) && mayHaveMoved(new URL(url).hostname);
+  }
+  resolvedAt() {
+    return this.#addresses.resolvedAt();
+  }
+  /** @param {string} url */
+  prefetch(url) {
+    return !URL.canParse(url) || this.usesHook(url) || prefetch(this.#parse(url).hostname ?? "");
   }
   /** @param {string} url */
   usesHook(url) {

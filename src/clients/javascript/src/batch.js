@@ -83,6 +83,7 @@ export class Batch {
   }
 
   async #attemptUntilDone() {
+    this.#cluster.prefetchNames();
     this.#cluster.retryBudget.deposit();
     this.#cluster.healthChecks.probeUnhealthy();
     await this.#awaitToken();

@@ -80,7 +80,7 @@ export class Call {
     this.bytes = operation?.bytes ?? 0;
     this.write =
       operation && operation.op !== 'get' ? new RetryableWrite(cluster, operation) : undefined;
-    this.deadline = new Deadline(timeout ?? cluster.settings.timeout);
+    this.deadline = new Deadline(timeout ?? cluster.settings.timeout, cluster.transport);
     if (signal?.aborted) {
       this.#abort(signal);
     } else if (cluster.signal.aborted) {

@@ -7,6 +7,8 @@ import { onAbort, startTimer } from './time.js';
 import { Token } from './token.js';
 import { WriteIds } from './writes.js';
 
+/** A running lookup keeps Node alive, so a short program should end before the first prefetch. */
+const PREFETCH_INTERVAL = 1000;
 const HOOK_ADVICE =
   "Requests go through the application's global fetch or its dispatcher, which may be a proxy. " +
   'To bypass it, create the client with { direct: true }';
@@ -18,6 +20,7 @@ export class Cluster {
   #lifetime = new AbortController();
   #requestIdPrefix = '';
   #requestCount = 0;
+  #hasScheduledPrefetch = false;
   /** Aborts when the client has closed. */
   signal = this.#lifetime.signal;
   writeIds = new WriteIds();
@@ -39,6 +42,20 @@ export class Cluster {
     this.settings = settings;
     this.token = new Token(settings.token);
     this.transport = transport;
+  }
+
+  /** Has each endpoint's name looked up once, so that a failover waits for no name server. */
+  prefetchNames() {
+    if (this.#hasScheduledPrefetch) return;
+    this.#hasScheduledPrefetch = true;
+    if (this.transport.prefetch && this.endpoints.length > 1) this.#schedulePrefetch();
+  }
+
+  #schedulePrefetch() {
+    this.schedule(PREFETCH_INTERVAL, () => {
+      if (!this.endpoints.every(({ url }) => this.transport.prefetch?.(url)))
+        this.#schedulePrefetch();
+    });
   }
 
   nextRequestId() {

@@ -47,18 +47,24 @@ export class ChainedProgress {
 /**
  * When a call times out. A timeout that the application has set is strict. The default one restarts
  * whenever a call ahead in the queue is served, so that a burst cannot fail at a healthy node.
+ * It also restarts after a host's first lookup.
  */
 export class Deadline {
   #createdAt = now();
   #tick = currentTick();
   #isStrict;
+  #transport;
   #servedAt = -Infinity;
   #queuedAt = 0;
   /** @type {Progress | undefined} */
   #queue;
 
-  /** @param {number | undefined} timeout */
-  constructor(timeout) {
+  /**
+   * @param {number | undefined} timeout
+   * @param {import('./transport.js').Transport} [transport]
+   */
+  constructor(timeout, transport) {
+    this.#transport = transport;
     this.timeout = timeout ?? DEFAULT_TIMEOUT;
     this.#isStrict = timeout !== undefined;
   }
@@ -74,7 +80,8 @@ export class Deadline {
 
   get startedAt() {
     if (this.#isStrict) return this.#createdAt;
-    return Math.max(this.#createdAt, this.#tick.endedAt, this.servedAt);
+    const resolvedAt = this.#transport?.resolvedAt?.() ?? -Infinity;
+    return Math.max(this.#createdAt, this.#tick.endedAt, this.servedAt, resolvedAt);
   }
 
   remaining() {

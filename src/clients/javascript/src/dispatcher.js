@@ -145,7 +145,7 @@ export class Dispatcher {
   async close() {
     this.#intake.abort(closedError());
     const { timeout } = this.cluster.settings;
-    const deadline = new Deadline(timeout);
+    const deadline = new Deadline(timeout, this.cluster.transport);
     deadline.setQueue(this.#outbox);
     if (this.#running > 0) await deadline.wait(this.#drained.promise);
     if (this.#gracePeriods.size > 0)

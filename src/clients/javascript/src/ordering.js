@@ -10,8 +10,8 @@
 // 5. Alternating reads and writes would thus take a round trip each. A backlog of them is sent as
 //    a pipeline: one request, whose items the node runs in order. Rule 1 still applies, so its
 //    writes are all atomic, or there is only one.
-// 6. Adds are fast only side by side, where they share a node's rounds. So they join no pipeline,
-//    and overtake the reads that wait for running atomic writes.
+// 6. Adds are fast only side by side, where they share a node's rounds. So they overtake the
+//    reads that wait for running atomic writes, and join a pipeline only among other writes.
 
 import { ChainedProgress } from './deadline.js';
 
@@ -22,6 +22,8 @@ const MAX_PIPELINE_CALLS = 128;
 const MAX_PIPELINE_BYTES = 64 * 1024;
 /** More writes in a row are faster side by side, where they share a node's rounds. */
 const MAX_CONSECUTIVE_WRITES = 4;
+/** How many waiting calls are searched for a write that would keep adds apart. */
+const ADD_LOOKAHEAD = 64;
 
 /**
  * @typedef {object} Placement
@@ -255,6 +257,7 @@ function selectPipeline(waiting, maxWrites) {
   let writes = 0;
   let consecutiveWrites = 0;
   let writeLimit = maxWrites;
+  const takesAdds = hasOtherWrites(waiting);
   for (const entry of waiting) {
     const [call, slot] = entry;
     bytes += call.bytes;
@@ -263,11 +266,24 @@ function selectPipeline(waiting, maxWrites) {
     if (slot.kind === 'exclusive') writeLimit = 1;
     if (writes > writeLimit || consecutiveWrites > MAX_CONSECUTIVE_WRITES) break;
     if (bytes > MAX_PIPELINE_BYTES || candidates.length === MAX_PIPELINE_CALLS) break;
-    if (!mayPipeline(call, slot)) break;
+    if (!mayPipeline(call, slot) || (call.operation?.isAdd && !takesAdds)) break;
     candidates.push(entry);
     if (!call.write && writes > 0) length = candidates.length;
   }
   return candidates.slice(0, length);
+}
+
+/**
+ * Returns whether a write that is no add soon follows the first call.
+ * @param {Map<Call, Slot>} waiting
+ */
+function hasOtherWrites(waiting) {
+  let index = 0;
+  for (const { write, operation } of waiting.keys()) {
+    if (index > 0 && write && !operation?.isAdd) return true;
+    if (++index === ADD_LOOKAHEAD) break;
+  }
+  return false;
 }
 
 /**
@@ -282,10 +298,10 @@ function mayOvertake({ operation }, { placement }) {
  * @param {Call} call
  * @param {Slot} slot
  */
-function mayPipeline({ part, operation }, { hasPassed, placement }) {
+function mayPipeline({ part }, { hasPassed, placement }) {
   const { outbox, isUrgent, hasPredecessor, hasSuccessor } = placement;
   if (part || hasPredecessor || hasSuccessor || hasPassed || isUrgent) return false;
-  return !operation?.isAdd && Boolean(outbox?.sharesRequests);
+  return Boolean(outbox?.sharesRequests);
 }
 
 /**

@@ -24,6 +24,8 @@
  * @property {(url: string, request: HttpRequest) => PendingRequest} send
  * @property {(url: string) => boolean} [usesHook] whether requests follow a replaced global fetch
  * @property {(url: string) => boolean} [mayHaveMoved] whether the host has an old DNS answer in use
+ * @property {() => number} [resolvedAt] when a connection last waited for a host's first lookup
+ * @property {(url: string) => boolean} [prefetch] looks a new host up; false means "ask again later"
  * @property {() => Promise<void>} [close]
  */
 

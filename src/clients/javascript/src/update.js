@@ -50,7 +50,8 @@ export class Update {
   constructor(dispatcher, request) {
     this.#dispatcher = dispatcher;
     this.#request = request;
-    this.#deadline = new Deadline(request.timeout ?? dispatcher.cluster.settings.timeout);
+    const { settings, transport } = dispatcher.cluster;
+    this.#deadline = new Deadline(request.timeout ?? settings.timeout, transport);
     this.#turn = request.mutex.join(request.key);
     this.#deadline.setQueue(this.#turn.progress);
     request.ticket.attach({ refuse: () => this.#refused.resolve() });

@@ -50,6 +50,34 @@ async function resolveByHand(t) {
   return { port: node.url.split(':')[1], lookups };
 }
 
+test('the other names are looked up in the background, one at a time', async (t) => {
+  const first = await mock(t);
+  const { port, lookups } = await resolveByHand(t);
+  const kv = connect(t, `${first.url},second.test:${port},third.test:${port}`);
+  await kv.get('k');
+  await until(() => lookups.length);
+  assert.equal(lookups.length, 1);
+  lookups[0](null, [IPV4]);
+  first.end();
+  assert.equal(await kv.get('k'), 1);
+});
+
+for (const [timeout, delay, outcome] of /** @type {const} */ ([[undefined, 10_000, 1], [undefined, 21_000, 'unavailable'], [5000, 10_000, 'unavailable']])) {
+  test(`a first lookup of ${delay} ms with the timeout ${timeout ?? 'unset'} yields ${outcome}`, async (t) => {
+    const advance = stopClock(t);
+    const { port, lookups } = await resolveByHand(t);
+    t.mock.timers.enable({ apis: ['setTimeout'] });
+    const read = connect(t, `first-${timeout}-${delay}.test:${port}`, { timeout }).get('k').catch(({ code }) => code);
+    while (lookups.length === 0) await new Promise((resolve) => setImmediate(resolve));
+    for (let passed = 0; passed < delay; passed += 1000) {
+      advance(1000);
+      t.mock.timers.tick(1000);
+    }
+    lookups[0](null, [IPV4]);
+    assert.equal(await read, outcome);
+  });
+}
+
 test('clients share one slow lookup, whose answer outlasts its callers and the name server', async (t) => {
   stopClock(t);
   const { port, lookups } = await resolveByHand(t);

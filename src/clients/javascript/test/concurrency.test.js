@@ -192,6 +192,15 @@ test('the adds of a backlog with reads run side by side', async (t) => {
   await Promise.all([reset, writes]);
 });
 
+test('adds among other writes join their pipeline', async (t) => {
+  const { kv, serve } = connectByHand(t);
+  const reset = kv.delete('k');
+  const calls = keys(5).flatMap(() => [kv.putIfAbsent('k', 0), kv.add('k'), kv.get('k')]);
+  await serve();
+  assert.equal((await serve()).length, 15);
+  await Promise.all([reset, ...calls]);
+});
+
 test('with one connection, an add overtakes no read', async (t) => {
   const { kv, serve } = connectByHand(t, { connections: 1 });
   const calls = [kv.add('k'), kv.get('k'), kv.add('k')];

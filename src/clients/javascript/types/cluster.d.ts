@@ -30,6 +30,8 @@ export class Cluster {
     };
     token: Token;
     transport: import("./transport.js").Transport;
+    /** Has each endpoint's name looked up once, so that a failover waits for no name server. */
+    prefetchNames(): void;
     nextRequestId(): string;
     /**
      * Starts a timer that neither keeps the process alive nor outlives the client.

@@ -11,10 +11,14 @@ export class ChainedProgress {
 /**
  * When a call times out. A timeout that the application has set is strict. The default one restarts
  * whenever a call ahead in the queue is served, so that a burst cannot fail at a healthy node.
+ * It also restarts after a host's first lookup.
  */
 export class Deadline {
-    /** @param {number | undefined} timeout */
-    constructor(timeout: number | undefined);
+    /**
+     * @param {number | undefined} timeout
+     * @param {import('./transport.js').Transport} [transport]
+     */
+    constructor(timeout: number | undefined, transport?: import("./transport.js").Transport);
     timeout: number;
     /**
      * When a call was last served while this one waited behind it.

@@ -19,6 +19,8 @@
  * @property {(url: string, request: HttpRequest) => PendingRequest} send
  * @property {(url: string) => boolean} [usesHook] whether requests follow a replaced global fetch
  * @property {(url: string) => boolean} [mayHaveMoved] whether the host has an old DNS answer in use
+ * @property {() => number} [resolvedAt] when a connection last waited for a host's first lookup
+ * @property {(url: string) => boolean} [prefetch] looks a new host up; false means "ask again later"
  * @property {() => Promise<void>} [close]
  */
 /** @typedef {HttpRequest & { signal: AbortSignal } & RequestInit} FetchOptions */
@@ -70,6 +72,14 @@ export type Transport = {
      * whether the host has an old DNS answer in use
      */
     mayHaveMoved?: ((url: string) => boolean) | undefined;
+    /**
+     * when a connection last waited for a host's first lookup
+     */
+    resolvedAt?: (() => number) | undefined;
+    /**
+     * looks a new host up; false means "ask again later"
+     */
+    prefetch?: ((url: string) => boolean) | undefined;
     close?: (() => Promise<void>) | undefined;
 };
 export type FetchOptions = HttpRequest & {

@@ -39,6 +39,7 @@ class Call:
         self.requests = requests
         for request in requests:
             request.deadline.leave_queue()
+        self._started_at = now()
         self._deadline = max([request.deadline.time for request in requests])
         self._timeout = min([request.timeout for request in requests])
         self._size = sum([request.size for request in requests])
@@ -144,6 +145,8 @@ class Call:
         """Waits for the open attempts, and processes what they have received."""
         exchanges = [attempt.exchange for attempt in self._open]
         await self._transport.runtime.network.wait(exchanges, min(timeout, self._deadline - now()))
+        if self._transport.resolved_at() > self._started_at:
+            self._deadline = max([request.deadline.time for request in self.requests])
         for attempt in self._open.copy():
             attempt.advance(is_hedged=len(self._open) > 1)
             if not attempt.has_ended:

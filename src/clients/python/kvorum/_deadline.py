@@ -1,7 +1,8 @@
 """When a call times out.
 
 A timeout that the application has set is strict. The default one restarts whenever a call ahead in
-the queue is served, so that a burst cannot fail at a healthy node.
+the queue is served, so that a burst cannot fail at a healthy node. It also restarts after a host's
+first lookup.
 """
 
 from collections.abc import Callable
@@ -19,7 +20,8 @@ DEFAULT_TIMEOUT: Final[float] = _DefaultTimeout(5)
 
 
 class Deadline:
-    def __init__(self, timeout: float) -> None:
+    def __init__(self, timeout: float, resolved_at: Callable[[], float] | None = None) -> None:
+        self._resolved_at = resolved_at if isinstance(timeout, _DefaultTimeout) else None
         self.timeout = timeout
         self._started_at = now()
         self._queued_at = self._started_at
@@ -30,11 +32,13 @@ class Deadline:
         served_at = self._served_at
         if served_at and (time := served_at()) > self._queued_at:
             self._started_at = max(self._started_at, time)
+        if self._resolved_at and (time := self._resolved_at()) > self._started_at:
+            return time
         return self._started_at
 
     @property
     def time(self) -> float:
-        return (self.started_at if self._served_at else self._started_at) + self.timeout
+        return self.started_at + self.timeout
 
     def remaining(self) -> float:
         return self.time - now()

@@ -7,8 +7,8 @@
 4. Alternating reads and writes would thus take a round trip each. A backlog of them is sent as a
    pipeline: one batch, whose items the node runs in order. Rule 1 still applies, so its writes are
    all atomic, or there is only one.
-5. An add joins no pipeline, and overtakes the reads that wait for atomic writes. Otherwise the adds
-   to a counter that is also read would run one by one, and share none of a node's rounds.
+5. Adds are fast only side by side, where they share a node's rounds. So they overtake the reads
+   that wait for atomic writes, and join a pipeline only among other writes.
 """
 
 import itertools
@@ -26,6 +26,8 @@ _MAX_PIPELINE_ITEMS = 128
 _MAX_PIPELINE_BYTES = 64 << 10
 # More writes in a row are faster side by side, where they share a node's rounds.
 _MAX_CONSECUTIVE_WRITES = 4
+# How many waiting requests are searched for a write that would keep adds apart.
+_ADD_LOOKAHEAD = 64
 
 
 class _Kind(Enum):
@@ -115,6 +117,8 @@ class _Queue:
         """The first requests up to a read that follows a write, as many as may share a batch."""
         length = size = writes = consecutive_writes = 0
         write_limit = self.max_writes
+        following = itertools.islice(self.waiting, 1, _ADD_LOOKAHEAD)
+        takes_adds = any(each.write and not _is_add(each) for each in following)
         for count, (request, kind) in enumerate(self.waiting.items(), start=1):
             write = request.write
             size += request.size
@@ -128,13 +132,14 @@ class _Queue:
                 break
             if not request.may_pipeline or request.has_turn or (write and write.delay()):
                 break
+            if _is_add(request) and not takes_adds:
+                break
             if writes and not write:
                 length = count
         return list(itertools.islice(self.waiting, length))
 
     def _may_run(self, request: Request, kind: _Kind) -> bool:
-        assert request.operation
-        if self.yielding_reads and request.write and not request.operation.is_add:
+        if self.yielding_reads and request.write and not _is_add(request):
             return False
         if not self.running:
             return True
@@ -187,7 +192,7 @@ class KeyOrder:
         if is_urgent and queue.running_kind is not _Kind.PLAIN_WRITE:
             queue.run(request)
             return
-        request.may_pipeline = not is_urgent and not operation.is_add
+        request.may_pipeline = not is_urgent
         queue.waiting[request] = kind
         queue.advance()
         if queue.failing_writes and kind is _Kind.READ:
@@ -247,6 +252,10 @@ class KeyOrder:
                 if not waiter.write:
                     _give_turn(waiter)
         queue.failing_writes.add(request)
+
+
+def _is_add(request: Request) -> bool:
+    return bool(request.operation and request.operation.is_add)
 
 
 def _release_from_pipeline(read: Request) -> None:

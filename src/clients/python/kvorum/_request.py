@@ -47,7 +47,7 @@ class Request:
         self.key = operation.key if operation else ""
         self.size = len(operation.line) if operation else 0
         self.timeout = timeout
-        self.deadline = Deadline(timeout)
+        self.deadline = Deadline(timeout, transport.resolved_at)
         self.write: Write | None = None
         if operation and operation.op != "get":
             retry = transport.settings.retry_writes

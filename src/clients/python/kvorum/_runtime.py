@@ -28,6 +28,9 @@ class Event(Protocol):
 class Network(Protocol):
     """Carries exchanges over pooled connections."""
 
+    # Tells when a connection last waited for a host's first lookup.
+    resolved_at: Callable[[], float]
+
     def start(self, exchange: Exchange) -> None:
         """Begins to connect or to send. The exchange must be released."""
 

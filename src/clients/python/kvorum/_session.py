@@ -226,7 +226,7 @@ class Session:
         """Takes no new calls, waits for those in flight, and ends the background work."""
         self._is_closed = True
         try:
-            deadline = Deadline(self.settings.timeout)
+            deadline = Deadline(self.settings.timeout, self.transport.resolved_at)
             deadline.enter_queue(lambda: self._batcher.moved_at)
             await deadline.wait_for(self._call_ended, lambda: not self._in_flight)
         finally:

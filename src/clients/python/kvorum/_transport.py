@@ -34,6 +34,7 @@ class Transport:
     def __init__(self, settings: Settings, runtime: Runtime) -> None:
         self.settings = settings
         self.runtime = runtime
+        self.resolved_at = runtime.network.resolved_at
         self.endpoints = [Endpoint(url) for url in settings.urls]
         self.token = Token(runtime, settings.token, settings.token_supplier)
         # Guards the ids, the requests and the queues. Nobody waits while holding it.

@@ -47,7 +47,7 @@ class Update:
         self._w = w
         # Each request gets it whole. A write with only the last milliseconds would end as unknown.
         self._timeout = session.settings.resolve_timeout(timeout)
-        self._deadline = Deadline(self._timeout)
+        self._deadline = Deadline(self._timeout, session.transport.resolved_at)
         self._pacing = session.update_pacing[key]
         self._turn = _TURN
         self._attempted_at = now()

@@ -4,6 +4,7 @@ import asyncio
 import socket
 import threading
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from socketserver import BaseRequestHandler, TCPServer
 from typing import Any
 
@@ -11,6 +12,8 @@ import pytest
 from conftest import LONG, Connect, Mock, MockNode, until
 
 from kvorum import AsyncKvorum, Kvorum, UnavailableError
+from kvorum._deadline import DEFAULT_TIMEOUT
+from kvorum._time import now
 
 
 class Ipv6Node(MockNode):
@@ -153,3 +156,38 @@ def test_a_call_follows_a_name_that_has_moved_although_its_lookup_is_slow(
     names.awake.clear()
     threading.Timer(0.1, names.awake.set).start()
     assert kv.get("k") == 1
+
+
+@pytest.mark.parametrize(
+    ("timeout", "delay", "is_served"),
+    [(DEFAULT_TIMEOUT, 10, True), (DEFAULT_TIMEOUT, 21, False), (5, 10, False)],
+)
+def test_only_the_default_timeout_excludes_a_first_lookup_up_to_a_limit(
+    mock: Mock,
+    connect: Connect,
+    monkeypatch: pytest.MonkeyPatch,
+    timeout: float,
+    delay: int,
+    is_served: bool,
+) -> None:
+    kv = connect(f"kv.test:{mock().server_port}", timeout=timeout)
+    names = NameServer(monkeypatch)
+    names.awake.clear()
+    start = now()
+    for module in "call", "deadline", "io.resolver":
+        monkeypatch.setattr(f"kvorum._{module}.now", lambda: start + delay * bool(names.lookups))
+    with ThreadPoolExecutor() as pool:
+        read = pool.submit(kv.get, "k")
+        until(lambda: names.lookups if is_served else read.done())
+        names.awake.set()
+        assert read.result() == 1 if is_served else isinstance(read.exception(), UnavailableError)
+
+
+def test_the_first_call_has_all_names_looked_up(
+    mock: Mock, connect: Connect, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    names = NameServer(monkeypatch)
+    kv = connect(mock().url, *[f"{name}.test:{mock().server_port}" for name in "ab"])
+    assert names.lookups == 0
+    kv.get("k")
+    until(lambda: names.lookups >= 2)

@@ -136,6 +136,17 @@ def test_adds_overtake_queued_reads_but_a_put_does_not(mock: Mock) -> None:
     assert operations[:10] == ["patch"] * 5 + ["get"] * 5 and operations[-1] == "put"
 
 
+def test_adds_among_other_writes_join_their_pipeline(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            groups = [(kv.put_if_absent("k", 0), kv.add("k"), kv.get("k")) for _ in range(5)]
+            await asyncio.gather(kv.delete("k"), *[call for group in groups for call in group])
+
+    node = mock(has_ids=False)
+    asyncio.run(main())
+    assert [len(items) for _, items in node.batches] == [1, 15]
+
+
 def test_a_read_does_not_wait_for_the_add_that_overtook_it(mock: Mock) -> None:
     async def main() -> None:
         async with AsyncKvorum(node.url, timeout=LONG) as kv:

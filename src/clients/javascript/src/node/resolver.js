@@ -5,6 +5,8 @@
 // the name has moved, and then takes the last answer.
 
 import dns from 'node:dns';
+import net from 'node:net';
+import process from 'node:process';
 import { now, wait } from '../time.js';
 
 /**
@@ -33,6 +35,8 @@ class Host {
   #pausedUntil = 0;
   /** Whether the latest connection got the last answer instead of a fresh one. */
   isUnconfirmed = false;
+  /** Whether any lookup has ended, even in a failure. */
+  wasLookedUp = false;
   #name;
 
   /**
@@ -42,6 +46,10 @@ class Host {
   constructor(name, options) {
     this.#name = name;
     this.options = options;
+  }
+
+  get isPending() {
+    return Boolean(this.#pending);
   }
 
   async resolve() {
@@ -65,6 +73,7 @@ class Host {
       this.#slowUntil = isSlow ? now() + SLOW_MEMORY : 0;
       this.#pausedUntil = isSlow ? now() + (now() - startedAt) : 0;
       this.#pending = undefined;
+      this.wasLookedUp = true;
       if (!fresh.error) this.#last = fresh;
       else if (fresh.error.code === 'ENOTFOUND') this.#last = undefined;
       return this.#last ?? fresh;
@@ -93,6 +102,25 @@ export function resolve(name, options) {
   const [leastRecent] = hosts.keys();
   if (hosts.size > MAX_HOSTS) hosts.delete(leastRecent);
   return host.resolve();
+}
+
+/**
+ * Starts a name's first lookup. Returns false instead while another one is pending, which leaves
+ * Node's second thread to the application.
+ * @param {string} name
+ */
+export function prefetch(name) {
+  if (net.isIP(name) || hosts.has(name)) return true;
+  if ([...hosts.values()].some((host) => host.isPending)) return false;
+  // These are the options with which node:net will ask.
+  const hints = process.platform === 'win32' ? 0 : dns.ADDRCONFIG;
+  void resolve(name, net.getDefaultAutoSelectFamily?.() ? { hints, all: true } : { hints });
+  return true;
+}
+
+/** @param {string} name */
+export function wasLookedUp(name) {
+  return hosts.get(name)?.wasLookedUp ?? false;
 }
 
 /** @param {string} name */

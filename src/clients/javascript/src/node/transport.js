@@ -6,7 +6,7 @@ import { urlToHttpOptions } from 'node:url';
 import { fetchTransport, isNode } from '../transport.js';
 import { AddressOrder } from './addresses.js';
 import { hookedFetch, isFetchHooked } from './hooks.js';
-import { mayHaveMoved } from './resolver.js';
+import { mayHaveMoved, prefetch } from './resolver.js';
 
 /** @import { HttpRequest, PendingRequest } from '../transport.js' */
 
@@ -81,6 +81,15 @@ export class NodeTransport {
   /** @param {string} url */
   mayHaveMoved(url) {
     return URL.canParse(url) && mayHaveMoved(new URL(url).hostname);
+  }
+
+  resolvedAt() {
+    return this.#addresses.resolvedAt();
+  }
+
+  /** @param {string} url */
+  prefetch(url) {
+    return !URL.canParse(url) || this.usesHook(url) || prefetch(this.#parse(url).hostname ?? '');
   }
 
   /** @param {string} url */

@@ -1,5 +1,7 @@
 /** Has new connections try those addresses last at which a request got no response. */
 export class AddressOrder {
+    /** Returns when a connection last waited for a host's first lookup that was not overdue. */
+    resolvedAt(): number;
     /**
      * @param {unknown} port
      * @returns {import('node:net').LookupFunction}

@@ -13,6 +13,9 @@ export class NodeTransport {
     send(url: string, { method, headers, body }: HttpRequest): PendingRequest;
     /** @param {string} url */
     mayHaveMoved(url: string): boolean;
+    resolvedAt(): number;
+    /** @param {string} url */
+    prefetch(url: string): boolean;
     /** @param {string} url */
     usesHook(url: string): boolean;
     /** Resolves once all sockets have closed that no other client has taken over. */

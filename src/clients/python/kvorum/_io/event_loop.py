@@ -223,7 +223,8 @@ async def _wait_for(future: asyncio.Future[T], timeout: float) -> T:
 
 class _Network(Pool[_Connection]):
     def __init__(self, runtime: AsyncioRuntime, settings: Settings) -> None:
-        resolver = Resolver()
+        resolver = Resolver(settings.urls)
+        self.resolved_at = resolver.resolved_at
         super().__init__(settings, create=lambda: _Connection(runtime, settings, resolver))
         self._runtime = runtime
         # The next check of each exchange that is being drained.

@@ -9,7 +9,7 @@ import encodings.idna  # noqa: F401
 import ipaddress
 import math
 import socket
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Any
 
 from .._endpoints import Endpoint
@@ -20,6 +20,8 @@ Address = tuple[socket.AddressFamily, tuple[Any, ...]]
 
 # A name server that last answered within this many seconds is given them again.
 _FAST_LOOKUP = 0.05
+# Enough seconds for a resolver to get past two silent name servers.
+_MAX_FIRST_LOOKUP = 15
 _SHORTEST_POLL = 0.001
 _LONGEST_POLL = 0.02
 
@@ -45,6 +47,9 @@ class Lookup:
     def end(self) -> None:
         self.duration = now() - self._started_at
 
+    def excused_until(self) -> float:
+        return self._started_at + min(self.duration, _MAX_FIRST_LOOKUP)
+
     def pauses(self, patience: float = 0) -> Iterator[float]:
         """The seconds to sleep until addresses() is worth asking.
 
@@ -68,23 +73,44 @@ class Lookup:
 class Resolver:
     """Each change is a single operation, so threads need no lock."""
 
-    def __init__(self) -> None:
+    def __init__(self, urls: Iterable[str]) -> None:
+        # The first connection has these looked up, so that a failover waits for no name server.
+        self._to_prefetch = [Endpoint(url) for url in urls]
+        # By host: its first lookup, if a connection has waited for that.
+        self._awaited: dict[str, Lookup] = {}
         # By host: the lookup that is in flight, and the last one that has ended.
         self._running: dict[str, Lookup] = {}
         self._last: dict[str, Lookup] = {}
 
+    def resolved_at(self) -> float:
+        """When a connection last waited for a host's first lookup that was not overdue."""
+        if not self._awaited:
+            return -math.inf
+        return min(now(), max(map(Lookup.excused_until, self._awaited.copy().values())))
+
     def look_up(self, endpoint: Endpoint) -> Lookup:
+        is_first = endpoint.host not in self._last
+        lookup = self._look_up(endpoint, may_block=True)
+        if is_first and (lookup.duration == math.inf or endpoint.host in self._last):
+            self._awaited.setdefault(endpoint.host, lookup)
+        others, self._to_prefetch = self._to_prefetch, []
+        for other in others:
+            if other.host not in self._last:
+                self._look_up(other, may_block=False)
+        return lookup
+
+    def _look_up(self, endpoint: Endpoint, *, may_block: bool) -> Lookup:
         try:
             version = ipaddress.ip_address(endpoint.host).version
         except ValueError:
-            return self._join_or_start(endpoint)
+            return self._join_or_start(endpoint, may_block=may_block)
         literal = Lookup(None)
         family = socket.AF_INET if version == 4 else socket.AF_INET6
         literal.found = [(family, (endpoint.host, endpoint.port))]
         literal.end()
         return literal
 
-    def _join_or_start(self, endpoint: Endpoint) -> Lookup:
+    def _join_or_start(self, endpoint: Endpoint, *, may_block: bool) -> Lookup:
         def run() -> None:
             try:
                 created.run(endpoint)
@@ -102,7 +128,10 @@ class Resolver:
         try:
             lookup = self._running.setdefault(host, created)
             if lookup is created and not start_thread(run, name="kvorum-resolver"):
-                run()
+                if may_block:
+                    run()
+                else:
+                    retire()
         except BaseException:
             # After an interrupt the thread may never run, and nobody must wait for it.
             retire()

@@ -217,7 +217,8 @@ class _Connection:
 
 class SocketNetwork(Pool[_Connection]):
     def __init__(self, settings: Settings) -> None:
-        resolver = Resolver()
+        resolver = Resolver(settings.urls)
+        self.resolved_at = resolver.resolved_at
         super().__init__(settings, create=lambda: _Connection(settings, resolver))
         self._process = os.getpid()
 
