@@ -87,9 +87,19 @@ public sealed interface StorageMessages {
      * Has the acceptor vote on Paxos messages. The response comes when the votes are on disk.
      *
      * @param maxBytes reads and prepares are refused once the records in the earlier votes add up to this size
+     * @param allowsUnsynced whether the promise horizon on disk may stand in for a promise, as it may from level 8
      */
-    public record StoreVotes(List<PaxosMessage> messages, long maxBytes)
+    public record StoreVotes(List<PaxosMessage> messages, long maxBytes, boolean allowsUnsynced)
             implements StorageMessages, AboutKeys<List<Vote>> {}
+
+    /**
+     * Requests a time that is later than all promises which the stored records lack, or 0 if they lack none. A transfer
+     * asks before it scans, so that a promise which is logged in between is not missed.
+     */
+    public record GetPromiseBound() implements StorageMessages, AboutNode<Long> {}
+
+    /** Promises another node's {@link GetPromiseBound} for all reserved keys. Completes when that is on disk. */
+    public record InheritPromises(long millis) implements StorageMessages, AboutNode<Void> {}
 
     /** Merges records from other replicas. Completes when they are on disk. */
     public record Merge(List<Record> records) implements StorageMessages, AboutKeys<MergeResults> {}

@@ -15,7 +15,7 @@ import java.util.Objects;
  * @param vnodes default 150, 1..4096; the same on every member
  * @param join default none, host:port (port 1..65535, host not a wildcard); null when the node asks nobody to take
  *     it in
- * @param maxLevel default none, 1..7; null when nothing holds the cluster back
+ * @param maxLevel default none, 1..8; null when nothing holds the cluster back
  * @param founders default majority, one of majority, all
  */
 public record ClusterConfig(

@@ -68,6 +68,29 @@ public record Acceptor(Optional<Record> held, long floorMillis, long wallMillis)
         return new Decision(new Vote.Rejected(highestSeen), state());
     }
 
+    /** Whether a promise that the key's record lacks forbids granting this prepare or proposal. */
+    public static boolean breaks(PaxosMessage message, HybridTimestamp ballot, HybridTimestamp unsynced) {
+        int order = ballot.compareTo(unsynced);
+        return order < 0 || (order == 0 && !(message instanceof PaxosMessage.Accept));
+    }
+
+    /**
+     * The state that a copy meets, given a promise that the record may lack. If two different writes are both below
+     * that promise, its round may have seen only the earlier. The record then takes the promise, or a read could
+     * mistake the later write for chosen. Other records stay as they are, because an open promise costs a round.
+     */
+    public static Versioned beforeCopy(Versioned held, Versioned copy, HybridTimestamp unsynced) {
+        boolean areBelow = held.maxTimestamp().max(copy.maxTimestamp()).compareTo(unsynced) <= 0;
+        return areBelow && !isSameWrite(held.last(), copy.last()) && !held.isEmpty() ? held.promising(unsynced) : held;
+    }
+
+    /** A write stays the same when a replica drops its receipts or its expired value. */
+    private static boolean isSameWrite(Sibling one, Sibling other) {
+        return one == null || other == null
+                ? one == null && other == null
+                : one.dot().equals(other.dot()) && one.timestamp().equals(other.timestamp());
+    }
+
     /** The state of a reserved key after a copy has arrived. The copy's promise is taken over in any case. */
     public static Versioned afterCopy(Versioned held, Versioned copy) {
         // An older plain write must not add its dot to the context. Its coordinator retries it in a round, but only if

@@ -17,6 +17,7 @@ import io.kvorum.replication.transfer.TransferScan;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.RingMembers;
 import io.kvorum.runtime.PlainJson;
+import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordCodec;
@@ -43,9 +44,12 @@ import java.util.Map;
  * <pre>{"offer":"5f3a","records":250000,"state":"whole","inKeyOrder":true}</pre>
  * A node before 0.6.0 refuses that cursor, but only after it has fetched the member list, which it would not do for an
  * unknown field. A source that has made an offer also understands {@code "byIndex":true} and {@code "after":"KEY"}.
+ *
+ * <p>From level 8, the last line of a first page or an offer may have {@code "promised"}; see {@link TransferPage}.
  */
 public final class TransferCodec {
     private static final String OFFER = "offer";
+    private static final String PROMISED = "promised";
 
     private static final JsonShape REQUEST = new JsonShape(
             "The transfer request",
@@ -72,6 +76,8 @@ public final class TransferCodec {
             "the last line",
             "{\"next\": \"7-2\"} or {\"end\": true, \"records\": 1234, \"state\": \"whole\"}",
             Map.of(
+                    PROMISED,
+                    Kind.NUMBER,
                     "next",
                     Kind.TEXT,
                     "end",
@@ -183,7 +189,7 @@ public final class TransferCodec {
      *
      * @param state whether the receiver can rely on this node's records being complete
      */
-    public static List<byte[]> encodePage(StorageMessages.Slice slice, TransferPage.State state) {
+    public static List<byte[]> encodePage(StorageMessages.Slice slice, TransferPage.State state, long promisedMillis) {
         byte[] newline = {'\n'};
         List<byte[]> parts = new ArrayList<>(2 * slice.lines().size() + 1);
         for (byte[] line : slice.lines()) {
@@ -199,17 +205,24 @@ public final class TransferCodec {
         if (slice.cursor() == null && !slice.unreadable().isEmpty()) {
             last.put("unreadable", slice.unreadable().toString());
         }
-        parts.add(PlainJson.encode(last).appendString("\n").getBytes());
+        parts.add(encodeLastLine(last, promisedMillis));
         return parts;
     }
 
-    public static List<byte[]> encodeOffer(TransferOffer offer) {
+    public static List<byte[]> encodeOffer(TransferOffer offer, long promisedMillis) {
         JsonObject line = new JsonObject()
                 .put(OFFER, offer.incarnation())
                 .put("records", offer.records())
                 .put("state", offer.state().wireName())
                 .put("inKeyOrder", offer.inKeyOrder());
-        return List.of(PlainJson.encode(line).appendString("\n").getBytes());
+        return List.of(encodeLastLine(line, promisedMillis));
+    }
+
+    private static byte[] encodeLastLine(JsonObject line, long promisedMillis) {
+        if (promisedMillis > 0) {
+            line.put(PROMISED, promisedMillis);
+        }
+        return PlainJson.encode(line).appendString("\n").getBytes();
     }
 
     /**
@@ -245,6 +258,14 @@ public final class TransferCodec {
         } catch (KvorumException e) {
             throw MalformedRecordException.content(e.getMessage());
         }
+        Long promised = fields.number(PROMISED);
+        if (promised != null && (promised <= 0 || promised > HybridTimestamp.MAX_MILLIS)) {
+            throw MalformedRecordException.content("\"promised\" must be a time in milliseconds, got " + promised);
+        }
+        return page(records, fields).promising(promised == null ? 0 : promised);
+    }
+
+    private static TransferPage page(List<Record> records, JsonFields fields) throws MalformedRecordException {
         String next = fields.text("next");
         boolean end = fields.flag("end");
         Long total = fields.number("records");

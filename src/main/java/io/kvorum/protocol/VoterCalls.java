@@ -93,7 +93,7 @@ public final class VoterCalls {
         Buffer body = Buffer.buffer();
         StorageMessages.Slice slice =
                 new StorageMessages.Slice(lines, List.of(), page.cursor(), page.total(), page.unreadable());
-        TransferCodec.encodePage(slice, page.state()).forEach(body::appendBytes);
+        TransferCodec.encodePage(slice, page.state(), page.promisedMillis()).forEach(body::appendBytes);
         return body.getBytes();
     }
 }

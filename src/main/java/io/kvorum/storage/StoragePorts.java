@@ -12,8 +12,8 @@ import io.kvorum.port.Tables;
  *
  * @param background runs all disk work; no other thread may use the disk's log and snapshot files
  * @param tables the disk engine's tables, which are in the same directory as the disk's files
- * @param readers prefetch from a table, flush it, and write {@code synced.json}; unlike {@code background}, they may
- *     finish their work in any order
+ * @param readers prefetch from a table, flush it, and write {@code synced.json} and the promise horizon; unlike
+ *     {@code background}, they may finish their work in any order
  */
 public record StoragePorts(
         Disk disk,

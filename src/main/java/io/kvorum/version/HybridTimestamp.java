@@ -15,7 +15,7 @@ import java.nio.charset.StandardCharsets;
 public record HybridTimestamp(long packed) implements Comparable<HybridTimestamp> {
     private static final int LOGICAL_BITS = 16;
     private static final int LOGICAL_MASK = (1 << LOGICAL_BITS) - 1;
-    private static final long MAX_MILLIS = Long.MAX_VALUE >>> LOGICAL_BITS;
+    public static final long MAX_MILLIS = Long.MAX_VALUE >>> LOGICAL_BITS;
     private static final int LOGICAL_DIGITS = 5;
     private static final int LONGEST = Long.toString(MAX_MILLIS).length() + 1 + LOGICAL_DIGITS;
 

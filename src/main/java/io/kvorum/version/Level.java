@@ -15,7 +15,8 @@ public enum Level {
     CONDITIONAL_WRITES(4, "conditional writes and linearizable reads are available"),
     PROMISE_FLOOR(5, "deleted and expired keys are purged sooner if they were used in conditional writes"),
     RETRYABLE_WRITES(6, "writes can have an ID, which makes them safe to retry"),
-    INDEPENDENT_RANGES(7, "purges and membership changes do not wait for unrelated nodes that are down");
+    INDEPENDENT_RANGES(7, "purges and membership changes do not wait for unrelated nodes that are down"),
+    UNSYNCED_PROMISES(8, "repeated conditional writes to a key wait for one fsync instead of two");
 
     private final int number;
     private final String added;

@@ -96,7 +96,7 @@ class PeersTest {
                     "{\"type\":\"" + ProblemJson.TYPE_PREFIX + "invalid_request\",\"code\":\"invalid_request\"}");
             return Future.succeededFuture(new Answer(answering, theirs, body, 400));
         } else if (call.path().equals("/internal/transfer")) {
-            TransferCodec.encodePage(new Slice(List.of(RECORD.line()), List.of(), null, 1), TransferPage.State.WHOLE)
+            TransferCodec.encodePage(new Slice(List.of(RECORD.line()), List.of(), null, 1), TransferPage.State.WHOLE, 0)
                     .forEach(body::appendBytes);
         } else if (call.path().equals("/internal/replicate")) {
             body.appendString("{\"ok\":true}\n");

@@ -33,7 +33,7 @@ class TransferCodecTest {
     private static byte[] page(String cursor, long total, Record... records) {
         List<byte[]> lines = Arrays.stream(records).map(Record::line).toList();
         ByteArrayOutputStream body = new ByteArrayOutputStream();
-        TransferCodec.encodePage(new Slice(lines, List.of(), cursor, total), State.WHOLE)
+        TransferCodec.encodePage(new Slice(lines, List.of(), cursor, total), State.WHOLE, 0)
                 .forEach(body::writeBytes);
         return body.toByteArray();
     }
@@ -43,7 +43,7 @@ class TransferCodecTest {
         TransferOffer offer = new TransferOffer("5f3a", State.GAINING, 250_000, true);
         TransferRequest request = new TransferRequest("node4", Rings.members("node1", "node4"), Rings.members(), 7);
 
-        assertThat(TransferCodec.decodePage(TransferCodec.encodeOffer(offer).get(0))
+        assertThat(TransferCodec.decodePage(TransferCodec.encodeOffer(offer, 0).get(0))
                         .offer())
                 .isEqualTo(offer);
         for (TransferScan scan : List.of(TransferScan.OFFER, TransferScan.BY_INDEX, TransferScan.after("a\"ü"))) {
@@ -58,7 +58,7 @@ class TransferCodecTest {
     @Test
     void a_source_that_lacks_something_says_so_at_the_end() throws Exception {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
-        TransferCodec.encodePage(new Slice(List.of(ONE.line()), List.of(), null, 1), State.RECEIVING)
+        TransferCodec.encodePage(new Slice(List.of(ONE.line()), List.of(), null, 1), State.RECEIVING, 0)
                 .forEach(body::writeBytes);
         assertThat(TransferCodec.decodePage(body.toByteArray()))
                 .isEqualTo(new TransferPage(List.of(ONE), null, 1, State.RECEIVING));

@@ -210,13 +210,13 @@ class CallFormsTest {
                 .isEqualTo(new TransferCodec.Asked(asked, "7-1"));
 
         String page = LINE + "\n{\"next\":\"7-2\"}\n";
-        assertThat(text(TransferCodec.encodePage(new Slice(List.of(RECORD.line()), List.of(), "7-2", 1), State.WHOLE)))
+        assertThat(text(TransferCodec.encodePage(new Slice(List.of(RECORD.line()), List.of(), "7-2", 1), State.WHOLE, 0)))
                 .isEqualTo(page);
         assertThat(TransferCodec.decodePage(page.getBytes(UTF_8)))
                 .isEqualTo(new TransferPage(List.of(RECORD), "7-2", 0, null));
         for (State state : State.values()) {
             String last = "{\"end\":true,\"records\":12,\"state\":\"" + state.wireName() + "\"}\n";
-            assertThat(text(TransferCodec.encodePage(new Slice(List.of(), List.of(), null, 12), state)))
+            assertThat(text(TransferCodec.encodePage(new Slice(List.of(), List.of(), null, 12), state, 0)))
                     .isEqualTo(last);
         }
         assertThat(State.values())

@@ -61,7 +61,7 @@ class Level7FormsTest {
             case "received" -> exchange(PeerCalls.RECEIVED, GetReceived.class, GetReceived::key, lines);
             case "packed keys" -> exchange(PeerCalls.PACKED_KEYS, ListHeld.class, ListHeld::request, lines);
             case "offer" ->
-                text(TransferCodec.encodeOffer(TransferCodec.decodePage(bytes).offer())
+                text(TransferCodec.encodeOffer(TransferCodec.decodePage(bytes).offer(), 0)
                         .get(0));
             case "transfer.json" -> savedAgain(StateFile.COPY_POSITIONS, text.getBytes(UTF_8));
             case "cleanup.json" -> savedAgain(StateFile.CLEANUP_REPORTS, text.getBytes(UTF_8));

@@ -55,6 +55,7 @@ class ConditionalSimulationTest {
                 run.coverage()
                         .requireAll(
                                 "combined step",
+                                "unsynced promise lost in a crash",
                                 "plain write repeated",
                                 "write replaced by a later one of its client",
                                 "confirmed",

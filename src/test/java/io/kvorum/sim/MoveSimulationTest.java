@@ -53,6 +53,7 @@ class MoveSimulationTest {
         "switched W and R",
         "zone lost",
         "move waited through a reboot",
+        "unsynced promise lost in a crash during a move",
         "members confirmed",
         "zone died for good",
         "dead members replaced",

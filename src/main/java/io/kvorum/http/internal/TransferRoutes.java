@@ -2,6 +2,7 @@ package io.kvorum.http.internal;
 
 import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.NodeBus;
+import io.kvorum.bus.StorageMessages.GetPromiseBound;
 import io.kvorum.bus.StorageMessages.NextSlice;
 import io.kvorum.bus.StorageMessages.OnlySlice;
 import io.kvorum.bus.StorageMessages.Slice;
@@ -61,7 +62,7 @@ final class TransferRoutes {
                 Incarnation.parse(gate.incarnation()).mark(), isTooNew ? TransferPage.State.RECEIVING : state);
     }
 
-    private Answer page(Exchange exchange, TransferRequest request, TransferCursors cursors, Slice slice) {
+    private Answer page(Exchange exchange, TransferRequest request, TransferCursors cursors, Slice slice, long promised) {
         if (!cursors.equals(cursors(request))) {
             throw TransferCursors.outdated();
         }
@@ -70,7 +71,7 @@ final class TransferRoutes {
         gate.addTopologyHeaders(exchange);
         Slice page = new Slice(
                 slice.lines(), slice.digests(), cursors.of(slice.cursor()), slice.total(), slice.unreadable());
-        return Answer.lines(TransferCodec.encodePage(page, cursors.state()));
+        return Answer.lines(TransferCodec.encodePage(page, cursors.state(), promised));
     }
 
     private Future<Answer> next(Exchange exchange, TransferCodec.Asked asked, long deadline) {
@@ -79,18 +80,24 @@ final class TransferRoutes {
                     FailureCode.NOT_READY,
                     "The source node has just started and has not yet confirmed that its data is complete");
         }
+        long wait = exchange.busTimeoutMillis(deadline);
+        Future<Long> bound = asked.cursor() == null ? ask(new GetPromiseBound(), wait) : Future.succeededFuture(0L);
+        TransferCursors cursors = cursors(asked.request());
+        return bound.compose(promised -> scan(exchange, asked, cursors, promised, wait));
+    }
+
+    private Future<Answer> scan(
+            Exchange exchange, TransferCodec.Asked asked, TransferCursors cursors, long promised, long wait) {
         TransferRequest request = asked.request();
         Predicate<String> wanted = asked.cursor() == null ? wanted(request) : null;
-        TransferCursors cursors = cursors(request);
-        long wait = exchange.busTimeoutMillis(deadline);
         if (request.scan().equals(TransferScan.OFFER) && gate.uses(Level.INDEPENDENT_RANGES)) {
             return ask(new OnlySlice(wanted), wait)
                     .map(only -> only.slice() == null
-                            ? offer(exchange, cursors, only)
-                            : page(exchange, request, cursors, only.slice()));
+                            ? offer(exchange, cursors, only, promised)
+                            : page(exchange, request, cursors, only.slice(), promised));
         }
         return ask(new NextSlice(wanted, 0, false, cursors.placeOf(asked.cursor())), wait)
-                .map(slice -> page(exchange, request, cursors, slice));
+                .map(slice -> page(exchange, request, cursors, slice, promised));
     }
 
     private <A> Future<A> ask(BusMessage<A> message, long waitMillis) {
@@ -107,9 +114,9 @@ final class TransferRoutes {
         return scan.afterKey() == null ? ranges::contains : new KeysAfter(scan.afterKey(), ranges::contains);
     }
 
-    private Answer offer(Exchange exchange, TransferCursors cursors, SliceOrSize size) {
+    private Answer offer(Exchange exchange, TransferCursors cursors, SliceOrSize size, long promised) {
         gate.addTopologyHeaders(exchange);
         return Answer.lines(TransferCodec.encodeOffer(
-                new TransferOffer(cursors.incarnation(), cursors.state(), size.records(), size.inKeyOrder())));
+                new TransferOffer(cursors.incarnation(), cursors.state(), size.records(), size.inKeyOrder()), promised));
     }
 }

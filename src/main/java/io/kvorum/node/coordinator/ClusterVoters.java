@@ -26,6 +26,7 @@ import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.text.NodeNames;
 import io.kvorum.version.Dot;
+import io.kvorum.version.Level;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.List;
@@ -41,6 +42,7 @@ import org.slf4j.LoggerFactory;
 final class ClusterVoters implements PaxosPorts {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterVoters.class);
 
+    private final Members members;
     private final OwnStorage storage;
     private final Peers peers;
     private final Supplier<Topology> topology;
@@ -53,6 +55,7 @@ final class ClusterVoters implements PaxosPorts {
     private final String thisStart;
 
     ClusterVoters(Members members, OwnStorage storage, Peers peers, PeerReplicas replicas, LimitsConfig limits) {
+        this.members = members;
         this.storage = storage;
         this.peers = peers;
         this.replicas = replicas;
@@ -77,16 +80,22 @@ final class ClusterVoters implements PaxosPorts {
         if (!watch.gives(pull) || (cursor != null && !cursor.startsWith(thisStart))) {
             return Future.succeededFuture();
         }
+        Future<Long> promised = cursor == null ? storage.promiseBound() : Future.succeededFuture(0L);
+        return promised.compose(millis -> reserved(pull).map(page -> page.promising(millis)))
+                .map(page -> watch.gives(pull) ? page : null);
+    }
+
+    private Future<TransferPage> reserved(Pull pull) {
+        String cursor = pull.cursor();
         return storage.reserved(pull.keys()::contains, cursor == null ? null : cursor.substring(thisStart.length()))
                 .map(page -> page.cursor() == null
                         ? page
-                        : new TransferPage(page.records(), thisStart + page.cursor(), 0, null))
-                .map(page -> watch.gives(pull) ? page : null);
+                        : new TransferPage(page.records(), thisStart + page.cursor(), 0, null));
     }
 
     @Override
     public Future<List<Vote>> storeVotes(List<PaxosMessage> messages) {
-        return storage.storeVotes(messages, batchBytes);
+        return storage.storeVotes(messages, batchBytes, members.levels().isReached(Level.UNSYNCED_PROMISES));
     }
 
     @Override
@@ -138,7 +147,7 @@ final class ClusterVoters implements PaxosPorts {
 
     @Override
     public Future<TransferPage> pull(Pull pull) {
-        return ask(pull.from().id(), VoterCalls.RESERVED, pull);
+        return ask(pull.from().id(), VoterCalls.RESERVED, pull).compose(storage::inheritPromises);
     }
 
     /**

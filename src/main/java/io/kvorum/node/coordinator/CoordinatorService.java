@@ -231,7 +231,8 @@ public final class CoordinatorService {
     private RangeTransfer.Ports transferPorts(StartingState starting, Backoff backoff, Listeners listeners) {
         return new RangeTransfer.Ports(
                 settled -> storage.save(StateFile.SETTLED, settled),
-                peers()::transfer,
+                (source, request, cursor) ->
+                        peers().transfer(source, request, cursor).compose(storage::inheritPromises),
                 this::receive,
                 source -> oldFiles.statuses().inheritHorizon(source),
                 source -> oldFiles.statuses().hasNeverRun(source),

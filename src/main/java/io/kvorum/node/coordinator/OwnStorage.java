@@ -195,12 +195,12 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
     }
 
     /** See {@link StorageMessages.StoreVotes}. */
-    Future<List<Vote>> storeVotes(List<PaxosMessage> messages, long maxBytes) {
+    Future<List<Vote>> storeVotes(List<PaxosMessage> messages, long maxBytes, boolean allowsUnsynced) {
         // The voter list is held in place until a PrepareAndAccept is on disk, so this wait must not time out sooner.
         long timeoutMillis = messages.stream().anyMatch(PrepareAndAccept.class::isInstance)
                 ? Integer.MAX_VALUE
                 : RECORDS_TIMEOUT_MILLIS;
-        return bus.ask(new StorageMessages.StoreVotes(messages, maxBytes), timeoutMillis);
+        return bus.ask(new StorageMessages.StoreVotes(messages, maxBytes, allowsUnsynced), timeoutMillis);
     }
 
     /** Switches storage to a new actor. No write is minted until the switch has taken effect. */
@@ -411,6 +411,19 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
         });
     }
 
+    /** See {@link StorageMessages.GetPromiseBound}. */
+    Future<Long> promiseBound() {
+        return ask(new StorageMessages.GetPromiseBound());
+    }
+
+    /** Yields another node's page once this node keeps the promises that the page's records may lack. */
+    Future<TransferPage> inheritPromises(TransferPage pageOrNull) {
+        return pageOrNull == null || pageOrNull.promisedMillis() == 0
+                ? Future.succeededFuture(pageOrNull)
+                : ask(new StorageMessages.InheritPromises(pageOrNull.promisedMillis()))
+                        .map(pageOrNull);
+    }
+
     /** Returns a page of the records that have a Paxos promise. The cursor is null for the first page. */
     Future<TransferPage> reserved(Predicate<String> wanted, String cursor) {
         return ask(new StorageMessages.NextReserved(wanted, false, cursor)).compose(slice -> {
@@ -505,6 +518,14 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
         return bus.ask(new StorageMessages.PersistRemovals(), RECORDS_TIMEOUT_MILLIS);
     }
 
+    /** A record can change after the scan, as when its unsynced promise is logged. The caller then tries again. */
+    private static <P> P requireAllRemoved(List<Boolean> removed, P page) {
+        if (removed.contains(false)) {
+            throw new KvorumException(FailureCode.NOT_READY, "A conditionally written key changed during its removal");
+        }
+        return page;
+    }
+
     private void discardReservedKeys(String cursor, Promise<Void> removed) {
         page(new StorageMessages.NextReserved(key -> true, true, cursor))
                 .compose(page -> Future.all(page.records().stream()
@@ -512,7 +533,7 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
                                         held.record().versioned()))
                                 .map(this::purgeExpired)
                                 .toList())
-                        .map(page))
+                        .map(gone -> requireAllRemoved(gone.list(), page)))
                 .onComplete((page, failure) -> {
                     if (failure != null || page.cursor() == null) {
                         removed.complete(null, failure);

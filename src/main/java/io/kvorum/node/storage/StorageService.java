@@ -24,6 +24,7 @@ import io.kvorum.storage.engine.Appender;
 import io.kvorum.storage.engine.Metadata;
 import io.kvorum.storage.engine.StorageEngine;
 import io.kvorum.storage.engine.WriteProgress;
+import io.kvorum.storage.metadata.PromiseHorizon;
 import io.kvorum.storage.quota.Quota;
 import io.kvorum.storage.quota.Quotas;
 import io.kvorum.storage.space.Ballast;
@@ -113,8 +114,25 @@ public final class StorageService {
         Promise<StorageEngine> opened = Promise.promise();
         StorageEngine.open(ports, settings, listener, opened::complete, opened::fail);
         return opened.future()
+                .compose(engine -> outwaitRestartPromise(engine, ports).map(engine))
                 .map(engine -> new StorageService(
                         engine, retention, ports, limits, Ballast.start(ports, settings, listener::notice)));
+    }
+
+    /**
+     * Right after a crash, the restart promise may lie in the future, where it would push the cluster's timestamps. One
+     * that is further ahead than a horizon comes from a wrong clock, and is not worth waiting for.
+     */
+    private static Future<Void> outwaitRestartPromise(StorageEngine engine, StoragePorts ports) {
+        long ahead = engine.unsyncedPromises().restartMillis() - ports.clock().wallMillis();
+        return ahead <= 0 || ahead > PromiseHorizon.AHEAD_MILLIS
+                ? Future.succeededFuture()
+                : Future.future(passed -> ports.scheduler().after(ahead, passed::complete));
+    }
+
+    /** The number of Paxos promises that are only in memory. */
+    public int unsyncedPromises() {
+        return engine.unsyncedPromises().size();
     }
 
     /** See {@link io.kvorum.storage.engine.FileScrub#start}. */
@@ -192,15 +210,27 @@ public final class StorageService {
         return new StorageQueue(this::handle, prefetcher, loop, storeThread, clock, maxBytes, maxWaitMillis);
     }
 
-    private HandlerTable handlers() {
+    private HandlerTable acceptorHandlers() {
         return new HandlerTable("The storage")
+                .on(
+                        StorageMessages.StoreVotes.class,
+                        store -> votes.cast(store.messages(), store.maxBytes(), store.allowsUnsynced()))
+                .on(
+                        StorageMessages.GetPromiseBound.class,
+                        get -> Future.succeededFuture(engine.unsyncedPromises().boundMillis()))
+                .on(
+                        StorageMessages.InheritPromises.class,
+                        inherit -> future(done -> engine.acceptor().inherit(inherit.millis(), done)));
+    }
+
+    private HandlerTable handlers() {
+        return acceptorHandlers()
                 .on(StorageMessages.Fetch.class, fetch -> Future.succeededFuture(fetch(fetch)))
                 .on(StorageMessages.Look.class, lookup -> Future.succeededFuture(lookup(lookup)))
                 .on(StorageMessages.Write.class, this::write)
                 .on(StorageMessages.ChangeExpiry.class, this::changeExpiry)
                 .on(StorageMessages.UnlessAbandoned.class, this::unlessAbandoned)
                 .on(StorageMessages.MintDot.class, mint -> Future.succeededFuture(engine.mintDot()))
-                .on(StorageMessages.StoreVotes.class, store -> votes.cast(store.messages(), store.maxBytes()))
                 .on(StorageMessages.AwaitDurable.class, await -> awaitDurable(await.sequence()))
                 .on(StorageMessages.Merge.class, merge -> merge(merge.records(), appender::merge))
                 .on(StorageMessages.MergeOfDeparted.class, merge -> merge(merge.records(), tombstoneGuard::mergeYoung))

@@ -136,7 +136,8 @@ final class Combining {
     /** Takes every vote, and how long it took. */
     void heard(String node, PaxosMessage message, Vote vote, long tookNanos) {
         if (vote instanceof Vote.Granted granted) {
-            if (!(vote instanceof Vote.State)) {
+            // A promise may not have waited for the disk.
+            if (vote instanceof Vote.Accepted) {
                 timed(node, tookNanos);
             }
             if (granted.clockMillis() - ports.clock().wallMillis() > MAX_AHEAD_MILLIS) {

@@ -4,6 +4,7 @@ import io.kvorum.paxos.Vote;
 import io.kvorum.quorum.ReadTally;
 import io.kvorum.replication.ReadRepair;
 import io.kvorum.replication.ReplicationPorts;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The read repair for a plain read of a reserved key that needed no round. It begins when all replicas have responded or failed. */
@@ -11,6 +12,7 @@ final class PaxosReadRepair {
     private final ReplicationPorts ports;
     private final ReadRepair repair;
     private final ReadTally tally;
+    private final List<String> responded = new ArrayList<>();
     private boolean ended;
 
     PaxosReadRepair(String key, List<String> replicas, long deadlineNanos, ProposerContext context) {
@@ -26,14 +28,21 @@ final class PaxosReadRepair {
             return;
         }
         if (vote instanceof Vote.State state) {
+            responded.add(node);
             tally.responded(node, state.held().orElse(null));
         } else {
             tally.failed(node);
         }
         ended = tally.pending().isEmpty();
         if (ended && tally.hasStale() && !isRoundUnderWay() && repair.shouldRepair(tally.mergedRecord())) {
-            tally.repairPlan().stale().forEach(stale -> repair.send(stale, tally.mergedRecord()));
+            targets().forEach(stale -> repair.send(stale, tally.mergedRecord()));
         }
+    }
+
+    /** A replica may report an open promise that its record lacks, and would then be the only one not to store it. */
+    private List<String> targets() {
+        boolean isOpen = tally.merged().promised().compareTo(tally.merged().maxTimestamp()) > 0;
+        return isOpen ? responded : tally.repairPlan().stale();
     }
 
     /** The replicas of a busy key differ most of the time, and its rounds bring them together anyway. */

@@ -82,6 +82,7 @@ public final class ReservedRecords {
     private boolean isUnused(StoredRecord held, long sinceMillis) {
         Versioned state = held.record().versioned();
         return ReservedKeys.unusedSinceMillis(state) <= sinceMillis
+                && engine.unsyncedPromises().restartMillis() <= sinceMillis
                 && (!state.wasWritten()
                         || old.isWitnessed(held.key(), state.latest().millis()));
     }

@@ -261,7 +261,14 @@ public final class TombstoneGuard {
                 && (held == null
                         || (!held.hasValueAt(retention.purgeableMillis(now))
                                 && isOldEnough(tombstone.key(), held.timestamp().millis())
+                                && !mayHaveRecentPromise(held, now)
                                 && held.digest().equals(tombstone.digest())));
+    }
+
+    /** The restart promise holds only while the key is reserved, and a request may still rely on it. */
+    private boolean mayHaveRecentPromise(StoredRecord held, long now) {
+        return engine.unsyncedPromises().restartMillis() > retention.highestFloorMillis(now)
+                && held.record().versioned().isReserved();
     }
 
     private boolean remove(Tombstone tombstone) {

@@ -15,9 +15,17 @@ import java.util.Locale;
  * @param offer what the source says instead of sending a first page; otherwise null
  * @param unreadable the keys for which the source does not count, because bad blocks hide their records; known only on
  *     the last page
+ * @param promisedMillis a time later than all Paxos promises that the source's records lack, which the receiver must
+ *     inherit before it merges any. 0 if there are none, and after the first page or the offer
  */
 public record TransferPage(
-        List<Record> records, String cursor, long total, State state, TransferOffer offer, KeyRanges unreadable) {
+        List<Record> records,
+        String cursor,
+        long total,
+        State state,
+        TransferOffer offer,
+        KeyRanges unreadable,
+        long promisedMillis) {
     /** Whether the source has all the keys that were ever assigned to it, up to the epoch in the request. */
     public enum State {
         /** The source has all those keys, or has handed them over. */
@@ -53,16 +61,20 @@ public record TransferPage(
     }
 
     public TransferPage(List<Record> records, String cursor, long total, State state) {
-        this(records, cursor, total, state, null, KeyRanges.NONE);
+        this(records, cursor, total, state, null, KeyRanges.NONE, 0);
     }
 
     public static TransferPage of(TransferOffer offer) {
-        return new TransferPage(List.of(), null, 0, null, offer, KeyRanges.NONE);
+        return new TransferPage(List.of(), null, 0, null, offer, KeyRanges.NONE, 0);
     }
 
     /** This page, from a source that could not read these keys. */
     public TransferPage without(KeyRanges keys) {
-        return new TransferPage(records, cursor, total, state, offer, keys);
+        return new TransferPage(records, cursor, total, state, offer, keys, promisedMillis);
+    }
+
+    public TransferPage promising(long millis) {
+        return new TransferPage(records, cursor, total, state, offer, unreadable, millis);
     }
 
     /** The size of the records as lines. */
@@ -75,6 +87,6 @@ public record TransferPage(
      * reported.
      */
     public TransferPage passedOver() {
-        return state == null ? this : new TransferPage(records, cursor, total, State.PASSED_OVER, null, unreadable);
+        return state == null ? this : new TransferPage(records, cursor, total, State.PASSED_OVER, null, unreadable, promisedMillis);
     }
 }

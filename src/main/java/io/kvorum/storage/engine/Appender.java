@@ -46,6 +46,7 @@ public final class Appender {
     private final RecordLimits limits;
     private final Capacity capacity;
     private final PromiseFloor promiseFloor;
+    private final UnsyncedPromises unsynced;
 
     /**
      * The newest uncommitted append of each key. An entry supersedes the key's record in the store, and is removed when
@@ -65,6 +66,7 @@ public final class Appender {
         this.limits = parts.limits();
         this.capacity = parts.capacity();
         this.promiseFloor = parts.promiseFloor();
+        this.unsynced = parts.unsynced();
     }
 
     /**
@@ -205,6 +207,9 @@ public final class Appender {
         }
         minter.renewIfForgotten(incoming.versioned().context());
         hybridClock.observe(timestamp);
+        if (meetsUnsyncedPromise(before, incoming.versioned(), received)) {
+            before = Acceptor.beforeCopy(before, incoming.versioned(), unsynced.of(incoming.key()));
+        }
         if (received || !limits.isReserved(before)) {
             return appendIfChanged(
                     incoming, before.merge(incoming.versioned(), settings.policy()), pendingAppend, current);
@@ -215,6 +220,11 @@ public final class Appender {
             throw RecordLimits.reserved();
         }
         return result;
+    }
+
+    /** In a transfer, the record that lacks a promise may be the copy, and arrive after another source's later write. */
+    private boolean meetsUnsyncedPromise(Versioned held, Versioned copy, boolean received) {
+        return (limits.isReserved(held) && copy.isLaterThan(held)) || (received && limits.isReserved(copy));
     }
 
     /** Appends the merged state unless the key already has it. Reuses the incoming record's encoding if possible. */
@@ -246,8 +256,13 @@ public final class Appender {
         return appended;
     }
 
-    /** Whether a write of the key is waiting for its group commit. */
+    /** Whether the key's stored record lacks a write or a promise, and so must not be purged. */
     public boolean isPending(String key) {
+        return awaitsCommit(key) || unsynced.contains(key);
+    }
+
+    /** Whether a write of the key is waiting for its group commit. */
+    boolean awaitsCommit(String key) {
         return pending.containsKey(key);
     }
 
@@ -286,6 +301,7 @@ public final class Appender {
             if (pendingAppend != null && pendingAppend.sequence() == sequence) {
                 pending.remove(record.key());
             }
+            unsynced.committed(record);
             sequence++;
         }
     }

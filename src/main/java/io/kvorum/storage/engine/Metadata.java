@@ -5,6 +5,7 @@ import io.kvorum.storage.StorageListener;
 import io.kvorum.storage.StoragePorts;
 import io.kvorum.storage.metadata.Identity;
 import io.kvorum.storage.metadata.PromiseFloor;
+import io.kvorum.storage.metadata.PromiseHorizon;
 import io.kvorum.storage.metadata.PurgeFiles;
 import io.kvorum.storage.metadata.SetAsideFiles;
 import io.kvorum.storage.metadata.SmallFiles;
@@ -37,6 +38,7 @@ public final class Metadata {
 
     private final SmallFiles files;
     private final PromiseFloor promiseFloor;
+    private final PromiseHorizon promiseHorizon;
     private final PurgeFiles purgeFiles;
     private final SetAsideFiles setAsideFiles;
     private final SyncMarkKeeper syncMark;
@@ -63,12 +65,13 @@ public final class Metadata {
         this.table = table;
         this.files = new SmallFiles(ports.disk(), ports.background(), wal::fail);
         this.promiseFloor = new PromiseFloor(files, recovered.promiseFloorMillis());
+        this.promiseHorizon = new PromiseHorizon(ports, recovered.promiseHorizonMillis(), wal::fail);
         this.purgeFiles = new PurgeFiles(files, promiseFloor, recovered.purged());
         this.setAsideFiles = new SetAsideFiles(ports, files, listener::notice);
         SegmentWriter writer = recovered.writer();
         this.syncMark = new SyncMarkKeeper(
                 ports,
-                () -> new SyncMark(writer.syncedCommit(), promiseFloor.durableMillis(), purgeFiles.own()),
+                () -> new SyncMark(writer.syncedCommit(), promiseFloor.durableMillis(), purgeFiles.own(), promiseHorizon.millis()),
                 wal::fail);
         this.lostRecords = recovered.lostRecords();
         this.identity = recovered.identity();
@@ -99,10 +102,15 @@ public final class Metadata {
     /** See {@link SmallFiles#writeTo}. */
     void writeFilesTo(Disk other) throws IOException {
         files.writeTo(other);
+        promiseHorizon.writeTo(other);
     }
 
     PromiseFloor promiseFloor() {
         return promiseFloor;
+    }
+
+    PromiseHorizon promiseHorizon() {
+        return promiseHorizon;
     }
 
     public SyncMarkKeeper syncMark() {

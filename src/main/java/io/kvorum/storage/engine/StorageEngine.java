@@ -55,6 +55,7 @@ public final class StorageEngine {
 
     private final Appender appender;
     private final DurableAcceptor acceptor;
+    private final UnsyncedPromises unsynced;
     private final Lists lists;
     private final Snapshots snapshots;
     private final FileScrub scrub;
@@ -101,9 +102,10 @@ public final class StorageEngine {
                 new MemoryReserve(settings.memory().recordBytes(), store));
         this.capacity = new Capacity(
                 settings, store, wal, new Capacity.Guards(limits, memoryLimit, space, table, snapshots, quotas, directory));
-        WriteParts parts = new WriteParts(state, store, minter, limits, capacity, metadata.promiseFloor());
+        this.unsynced = new UnsyncedPromises(metadata.promiseHorizon(), ports.clock(), settings.maxSkewMillis(), listener::notice);
+        WriteParts parts = new WriteParts(state, store, minter, limits, capacity, metadata.promiseFloor(), unsynced);
         this.appender = new Appender(settings, wal, hybridClock, parts);
-        this.acceptor = new DurableAcceptor(parts, appender);
+        this.acceptor = new DurableAcceptor(parts, appender, ports.scheduler(), settings.fsync());
         if (table != null) {
             table.start();
             table.useLevel(metadata.level());
@@ -137,6 +139,10 @@ public final class StorageEngine {
 
     public DurableAcceptor acceptor() {
         return acceptor;
+    }
+
+    public UnsyncedPromises unsyncedPromises() {
+        return unsynced;
     }
 
     /** The durable state, for reading only: every change must go through the engine. */
@@ -179,7 +185,10 @@ public final class StorageEngine {
      * record that other nodes keep; a caller that needs more uses {@link Snapshots#removalsAreDurable}.
      */
     public boolean remove(String key, RecordDigest digest) {
-        boolean removed = state.isOpen() && !appender.isPending(key) && store.remove(key, digest);
+        boolean removed = state.isOpen() && !appender.awaitsCommit(key) && store.remove(key, digest);
+        if (removed) {
+            unsynced.remove(key);
+        }
         snapshots.storeChanged();
         return removed;
     }
@@ -238,6 +247,7 @@ public final class StorageEngine {
         if (!closing.join(done)) {
             return;
         }
+        acceptor.stop();
         state.stop();
         space.stop();
         if (table != null) {
@@ -260,6 +270,14 @@ public final class StorageEngine {
     }
 
     private void closeFiles() {
+        if (state.fatal() == null) {
+            unsynced.stop(this::closeLog);
+        } else {
+            closeLog();
+        }
+    }
+
+    private void closeLog() {
         wal.stop();
         if (state.fatal() != null) {
             closing.closeAfterFailure(state.fatal());

@@ -10,4 +10,5 @@ record WriteParts(
         Minter minter,
         RecordLimits limits,
         Capacity capacity,
-        PromiseFloor promiseFloor) {}
+        PromiseFloor promiseFloor,
+        UnsyncedPromises unsynced) {}

@@ -37,6 +37,17 @@ public final class Durable {
         syncDirectory(disk);
     }
 
+    /** Overwrites a small file in place, which takes one fsync and no free space. A crash may tear the content. */
+    static void overwrite(Disk disk, String name, byte[] content) throws IOException {
+        try (DiskFile file = disk.open(name)) {
+            file.write(0, ByteBuffer.wrap(content));
+            if (file.size() > content.length) {
+                file.truncate(content.length);
+            }
+            sync(file, name);
+        }
+    }
+
     public static void sync(DiskFile file, String name) throws IOException {
         try {
             file.sync();

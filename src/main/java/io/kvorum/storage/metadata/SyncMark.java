@@ -1,10 +1,8 @@
 package io.kvorum.storage.metadata;
 
 import io.kvorum.port.Disk;
-import io.kvorum.port.Disk.DiskFile;
 import io.kvorum.version.MalformedRecordException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /**
@@ -17,13 +15,15 @@ import java.util.function.Consumer;
  * @param commit a commit whose fsync had returned
  * @param floorMillis a {@link PromiseFloor} that was on disk, or 0
  * @param purged a copy of what {@link PurgeFiles} keeps
+ * @param promisedMillis a {@link PromiseHorizon}, or 0. It counts only if the horizon's own files are lost
  */
-public record SyncMark(long commit, long floorMillis, PurgeHorizon purged) {
+public record SyncMark(long commit, long floorMillis, PurgeHorizon purged, long promisedMillis) {
     public static final String FILE = "synced.json";
-    public static final SyncMark NONE = new SyncMark(0, 0, PurgeHorizon.NONE);
+    public static final SyncMark NONE = new SyncMark(0, 0, PurgeHorizon.NONE, 0);
 
     private static final String COMMIT = "commit";
     private static final String FLOOR = "floorMillis";
+    private static final String PROMISED = "promisedMillis";
 
     /** Returns {@link #NONE} if the file is missing or damaged. */
     public static SyncMark read(Disk disk, Consumer<String> notices) throws IOException {
@@ -32,7 +32,8 @@ public record SyncMark(long commit, long floorMillis, PurgeHorizon purged) {
         }
         try {
             SealedJson json = SealedJson.parse(Identity.content(disk, FILE));
-            return new SyncMark(json.number(COMMIT), json.number(FLOOR), PurgeFiles.decode(json));
+            long promised = json.has(PROMISED) ? json.number(PROMISED) : 0;
+            return new SyncMark(json.number(COMMIT), json.number(FLOOR), PurgeFiles.decode(json), promised);
         } catch (MalformedRecordException e) {
             notices.accept(FILE + " is unreadable (" + e.getMessage() + ") and will be rewritten. No action is needed");
             return NONE;
@@ -45,23 +46,15 @@ public record SyncMark(long commit, long floorMillis, PurgeHorizon purged) {
     }
 
     public SyncMark withCommit(long other) {
-        return new SyncMark(other, floorMillis, purged);
+        return new SyncMark(other, floorMillis, purged, promisedMillis);
     }
 
     /** Overwrites the file in place, which takes one fsync and no free space. */
     public void write(Disk disk) throws IOException {
-        byte[] line = PurgeFiles.encode(purged)
-                .put(FLOOR, floorMillis)
-                .put(COMMIT, commit)
-                .seal();
+        SealedJson json = PurgeFiles.encode(purged).put(FLOOR, floorMillis).put(COMMIT, commit);
+        byte[] line = (promisedMillis == 0 ? json : json.put(PROMISED, promisedMillis)).seal();
         boolean isNew = !disk.exists(FILE);
-        try (DiskFile file = disk.open(FILE)) {
-            file.write(0, ByteBuffer.wrap(line));
-            if (file.size() > line.length) {
-                file.truncate(line.length);
-            }
-            Durable.sync(file, FILE);
-        }
+        Durable.overwrite(disk, FILE, line);
         if (isNew) {
             Durable.syncDirectory(disk);
         }

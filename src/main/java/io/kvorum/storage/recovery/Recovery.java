@@ -17,6 +17,7 @@ import io.kvorum.storage.metadata.Durable;
 import io.kvorum.storage.metadata.Identity;
 import io.kvorum.storage.metadata.LossMark;
 import io.kvorum.storage.metadata.PromiseFloor;
+import io.kvorum.storage.metadata.PromiseHorizon;
 import io.kvorum.storage.metadata.PurgeFiles;
 import io.kvorum.storage.metadata.PurgeHorizon;
 import io.kvorum.storage.metadata.SyncMark;
@@ -86,6 +87,7 @@ public final class Recovery {
      * @param logBytes the length of the log after the snapshot
      * @param maxTimestamp the highest timestamp of any record
      * @param promiseFloorMillis see {@link PromiseFloor}
+     * @param promiseHorizonMillis see {@link PromiseHorizon}
      * @param lostRecords whether damage has destroyed records, at this start or at an earlier one whose
      *     {@link LossMark} is still there
      * @param notices messages for the operator
@@ -99,6 +101,7 @@ public final class Recovery {
             long logBytes,
             HybridTimestamp maxTimestamp,
             long promiseFloorMillis,
+            long promiseHorizonMillis,
             PurgeHorizon purged,
             long usableBytes,
             boolean lostRecords,
@@ -336,6 +339,7 @@ public final class Recovery {
                 rewritten ? 0 : log.bytesRead(),
                 records.maxTimestamp(),
                 PromiseFloor.recover(disk, clock, synced.floorMillis(), notices::add),
+                PromiseHorizon.recover(disk, clock, synced.promisedMillis(), notices::add),
                 PurgeFiles.recover(disk, horizonWithoutFile(now.level()), notices::add),
                 SegmentWriter.usableBytes(disk),
                 LossMark.exists(disk),

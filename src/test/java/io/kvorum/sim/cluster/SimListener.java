@@ -28,6 +28,8 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
     /** Whether the node has reported that it cannot check its old files without the operator. */
     private boolean awaitsOperator;
 
+    private Runnable onDroppedBatch = () -> {};
+
     private final Promise<String> damage = Promise.promise();
 
     /**
@@ -49,6 +51,15 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
         this.log = log;
         this.onFatal = onFatal;
         this.onDataLossDetected = onDataLossDetected;
+    }
+
+    void onDroppedBatch(Runnable observer) {
+        onDroppedBatch = observer;
+    }
+
+    /** Counts an event without changing the trace. */
+    void count(String event) {
+        coverage.count(event);
     }
 
     private void recordEvent(String event) {
@@ -88,6 +99,7 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
             recordEvent("values set aside");
         } else if (message.endsWith("will reject writes until space is freed")) {
             recordEvent("disk full met by a batch");
+            onDroppedBatch.run();
         }
     }
 

@@ -530,6 +530,7 @@ public final class SimNode {
             return;
         }
         cluster.trace(losesPower ? "power loss" : "kill", id);
+        process.countUnsyncedPromises("unsynced promise lost in a crash");
         process.terminate(!losesPower);
         process = null;
         disk = losesPower ? disk.afterPowerLoss(random) : disk.afterKill();

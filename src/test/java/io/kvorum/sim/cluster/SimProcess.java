@@ -117,6 +117,7 @@ public final class SimProcess {
         this.clock = clock;
         this.disk = disk;
         this.listener = listener;
+        listener.onDroppedBatch(() -> countUnsyncedPromises("unsynced promise met a full disk"));
         this.ports = new CoordinatorService.Ports(
                 new NodeBus(bus, config.node().id()),
                 wire,
@@ -392,6 +393,16 @@ public final class SimProcess {
         }
         Sickness suspected = reportsSickness ? diagnosis().suspected() : null;
         return suspected == null ? null : suspected.wireName();
+    }
+
+    /** Counts the event if this process has promises that are only in memory. */
+    void countUnsyncedPromises(String event) {
+        if (storage != null && storage.unsyncedPromises() > 0) {
+            listener.count(event);
+            if (view.layout().isMoving()) {
+                listener.count(event + " during a move");
+            }
+        }
     }
 
     /** Announces a shutdown to peers, but keeps serving them. */

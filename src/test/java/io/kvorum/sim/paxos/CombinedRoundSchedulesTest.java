@@ -10,6 +10,7 @@ import io.kvorum.sim.faults.FaultInjector;
 import io.kvorum.sim.paxos.PaxosScript.Calls;
 import io.kvorum.sim.paxos.PaxosScript.Hold;
 import io.kvorum.sim.paxos.PaxosScript.Pending;
+import io.kvorum.storage.metadata.PromiseHorizon;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -146,8 +147,21 @@ class CombinedRoundSchedulesTest {
     }
 
     @Test
+    void home_with_a_hung_disk_and_an_unsynced_promise_needs_no_second_round() {
+        RegisterResult old = warmUp();
+        Hold prepares = script.holdEverywhere(Calls.QUERIES_AND_PREPARES);
+        home.slowDisk(FaultInjector.RECOVERY_TIMEOUT_NANOS);
+
+        assertThat(script.call(home, RegisterOperation.after(old, "new")).isWritten())
+                .isTrue();
+        assertThat(prepares.isEmpty()).isTrue();
+    }
+
+    @Test
     void home_with_a_hung_disk_falls_back_to_two_phases() {
         RegisterResult old = warmUp();
+        // Beyond the horizon, the home's promise needs its disk.
+        script.advance(PromiseHorizon.AHEAD_MILLIS);
         Hold combined = script.holdEverywhere(Calls.COMBINED);
         home.slowDisk(FaultInjector.RECOVERY_TIMEOUT_NANOS);
 

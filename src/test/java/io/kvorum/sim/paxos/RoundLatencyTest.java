@@ -48,6 +48,14 @@ class RoundLatencyTest {
         assertThat(medianMillis(8, caller -> "hot")).isLessThan(35);
     }
 
+    @Test
+    void from_level_8_a_write_to_a_reserved_key_waits_for_one_fsync() {
+        start(8, 20, 0);
+
+        assertThat(medianMillis(1, caller -> "same")).isBetween(20.0, 25.0);
+        assertThat(medianMillis(1, caller -> "new" + calls)).isBetween(40.0, 45.0);
+    }
+
     private void start(int level, double fsyncMillis, double roundTripMillis) {
         cluster = new SimCluster(SimSettings.ofThreeNodes(), Collections.nCopies(3, SimBuild.TODAY), 1, null);
         roundTripNanos = (long) (roundTripMillis * MILLI);
