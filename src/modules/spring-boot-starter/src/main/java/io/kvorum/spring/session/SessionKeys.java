@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,9 +29,6 @@ final class SessionKeys {
 
     /** As long as a watch can be resumed. */
     private static final Duration ID_CHANGE_TTL = Duration.ofMinutes(10);
-
-    private static final WriteOptions ID_CHANGE =
-            WriteOptions.DEFAULT.w("quorum").ttl(ID_CHANGE_TTL);
 
     private final SessionClient client;
     private final String prefix;
@@ -130,12 +126,12 @@ final class SessionKeys {
         return write(id, data, WriteOptions.DEFAULT.ifAbsent());
     }
 
-    /** Sends other writes in the same batch, so that all share their fsyncs. Fails if any fails. */
-    CompletionStage<Optional<StoredSession>> createBeside(List<Operation> others, String id, SessionData data) {
+    /** Sends another write in the same batch, so that both share their fsyncs. Fails if either fails. */
+    CompletionStage<Optional<StoredSession>> createBeside(Operation other, String id, SessionData data) {
         String key = key(id);
         Operation create =
                 Operation.put(key, cipher.encrypt(key, data.encode()), withTtl(WriteOptions.DEFAULT.ifAbsent(), data));
-        return client.batch(Stream.concat(Stream.of(create), others.stream()).toList())
+        return client.batch(List.of(create, other))
                 .thenApply(outcomes -> outcomes.stream().map(Outcome::entry).toList())
                 .thenApply(entries -> entries.get(0).flatMap(entry -> written(id, data, entry)));
     }
@@ -169,13 +165,7 @@ final class SessionKeys {
 
     /** Lets the servers that see the old id disappear tell a login from a logout. */
     CompletionStage<Entry> recordIdChange(String oldId, String newId) {
-        return putId(idChangeKey(oldId), newId, ID_CHANGE);
-    }
-
-    /** The write of {@link #recordIdChange}, for a batch. */
-    Operation idChange(String oldId, String newId) {
-        String key = idChangeKey(oldId);
-        return Operation.put(key, encodeId(key, newId), ID_CHANGE);
+        return putId(idChangeKey(oldId), newId, WriteOptions.DEFAULT.w("quorum").ttl(ID_CHANGE_TTL));
     }
 
     CompletionStage<Optional<String>> readNewId(String oldId) {

@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.kvorum.api.ConditionFailedException;
 import io.kvorum.api.UnknownOutcomeException;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -32,7 +31,17 @@ final class SessionWriter {
     /** For an id that nobody else knows yet. The empty session has no trailer, so the event of its creation waits for the attributes. */
     private CompletionStage<Optional<StoredSession>> overwrite(
             String id, SessionData data, Optional<String> principal, boolean again) {
-        return ifPresent(createOrRead(id, data.timesOnly(), again), current -> replace(current, data, principal));
+        // A search deletes an entry without a TTL if its session is missing, so such an entry must follow the session.
+        if (again || principal.isEmpty() || SessionData.ttl(data.timeout()).isEmpty()) {
+            return ifPresent(createOrRead(id, data.timesOnly(), again), current -> replace(current, data, principal));
+        }
+        IndexEntry entry = PrincipalIndex.newEntry(principal.get(), data.timeout());
+        CompletionStage<Optional<StoredSession>> empty = keys.createBeside(index.insert(entry, id), id, data.timesOnly());
+        // A proxy may refuse batches and still let single writes pass.
+        return empty.handle((created, failure) -> failure != null && !StepRetries.isOutage(SessionClient.unwrap(failure)))
+                .thenCompose(isRefused -> isRefused
+                        ? overwrite(id, data, principal, true)
+                        : ifPresent(empty, current -> replaceIndexed(current, data, Optional.of(entry))));
     }
 
     private CompletionStage<Optional<StoredSession>> createOrRead(String id, SessionData empty, boolean again) {
@@ -83,8 +92,8 @@ final class SessionWriter {
         return retries.run(again -> keys.readLinearizably(oldId).thenCompose(old -> {
             if (old.isPresent()) {
                 SessionData next = changes.applyTo(old.get().data());
-                return copy(oldId, newId, next, index.principal(old.get().data(), next), again)
-                        .thenCompose(copy -> deleteOldId(old.get()).thenApply(deleted -> copy));
+                return overwrite(newId, next, index.principal(old.get().data(), next), again)
+                        .thenCompose(copy -> deleteOldId(old.get(), newId).thenApply(deleted -> copy));
             }
             if (mayHaveDeletedOldId) {
                 return keys.readLinearizably(newId);
@@ -93,28 +102,11 @@ final class SessionWriter {
         }));
     }
 
-    /** Stores the session under its new id, and records the change. A login's first attempt batches the writes that need no order. */
-    private CompletionStage<Optional<StoredSession>> copy(
-            String oldId, String newId, SessionData data, Optional<String> principal, boolean again) {
-        // A search deletes an entry without a TTL if its session is missing, so such an entry must follow the session.
-        if (again || principal.isEmpty() || SessionData.ttl(data.timeout()).isEmpty()) {
-            return overwrite(newId, data, principal, again)
-                    .thenCompose(copy -> keys.recordIdChange(oldId, newId).thenApply(recorded -> copy));
-        }
-        IndexEntry entry = PrincipalIndex.newEntry(principal.get(), data.timeout());
-        CompletionStage<Optional<StoredSession>> empty = keys.createBeside(
-                List.of(index.insert(entry, newId), keys.idChange(oldId, newId)), newId, data.timesOnly());
-        // A proxy may refuse batches and still let single writes pass.
-        return empty.handle((created, failure) -> failure != null && !StepRetries.isOutage(SessionClient.unwrap(failure)))
-                .thenCompose(isRefused -> isRefused
-                        ? copy(oldId, newId, data, principal, true)
-                        : ifPresent(empty, current -> replaceIndexed(current, data, Optional.of(entry))));
-    }
-
-    private CompletionStage<Void> deleteOldId(StoredSession old) {
-        return keys.delete(old)
-                .whenComplete((deleted, failure) ->
-                        mayHaveDeletedOldId |= SessionClient.unwrap(failure) instanceof UnknownOutcomeException)
+    private CompletionStage<Void> deleteOldId(StoredSession old, String newId) {
+        return keys.recordIdChange(old.id(), newId)
+                .thenCompose(recorded -> keys.delete(old)
+                        .whenComplete((deleted, failure) -> mayHaveDeletedOldId |=
+                                SessionClient.unwrap(failure) instanceof UnknownOutcomeException))
                 .thenCompose(deleted -> index.remove(old.data().indexEntry()));
     }
 

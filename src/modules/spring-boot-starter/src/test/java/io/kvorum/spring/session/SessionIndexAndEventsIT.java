@@ -114,7 +114,7 @@ class SessionIndexAndEventsIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"1800, getEntry batch put delete", "-1, getEntry put put put put delete"})
+    @CsvSource({"1800, getEntry batch put put delete", "-1, getEntry put put put put delete"})
     void login_writes_its_index_entry_beside_the_empty_session_unless_a_search_could_delete_it(
             int timeoutSeconds, String expected) {
         sessions.setDefaultMaxInactiveInterval(Duration.ofSeconds(timeoutSeconds));
