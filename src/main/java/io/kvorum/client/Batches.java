@@ -69,11 +69,11 @@ final class Batches {
         this.requests = List.copyOf(requests);
         this.outcomes = new BatchOutcome[requests.size()];
         this.exceedsUsualLimit = Stream.concat(
-                                Stream.of(defaultTimeout),
-                                requests.stream()
-                                        .filter(request -> request.refusal() == null)
-                                        .map(BatchRequest::timeout))
-                        .anyMatch(timeout -> timeout != null && timeout.compareTo(USUAL_LIMIT) > 0);
+                        Stream.of(defaultTimeout),
+                        requests.stream()
+                                .filter(request -> request.refusal() == null)
+                                .map(BatchRequest::timeout))
+                .anyMatch(timeout -> timeout != null && timeout.compareTo(USUAL_LIMIT) > 0);
     }
 
     /** Sends all parts, and returns the outcomes in the order of the requests. The result never fails. */

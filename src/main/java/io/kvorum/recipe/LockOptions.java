@@ -7,8 +7,8 @@ import java.util.Objects;
 /** Options for acquiring and keeping a lock. Instances are immutable; each setter returns a modified copy. */
 public final class LockOptions {
     /** A lease of 20 s, a wait of 10 s and a margin of 10 s. */
-    public static final LockOptions DEFAULT =
-            new LockOptions(Duration.ofSeconds(20), null, Duration.ofSeconds(10), thisProcess(), Duration.ZERO, true, false);
+    public static final LockOptions DEFAULT = new LockOptions(
+            Duration.ofSeconds(20), null, Duration.ofSeconds(10), thisProcess(), Duration.ZERO, true, false);
 
     private static final Duration DEFAULT_WAIT = Duration.ofSeconds(10);
     private static final Duration LONGEST = Duration.ofDays(365);
@@ -25,7 +25,13 @@ public final class LockOptions {
     private final boolean readFirst;
 
     private LockOptions(
-            Duration lease, Duration maxWait, Duration margin, String holder, Duration atLeast, boolean renew, boolean readFirst) {
+            Duration lease,
+            Duration maxWait,
+            Duration margin,
+            String holder,
+            Duration atLeast,
+            boolean renew,
+            boolean readFirst) {
         this.lease = lease;
         this.maxWait = maxWait;
         this.margin = margin;
@@ -96,7 +102,8 @@ public final class LockOptions {
      * @throws IllegalArgumentException if it is not between 0 and 365 days
      */
     public LockOptions margin(Duration time) {
-        return new LockOptions(lease, maxWait, within("Lock margin", time, Duration.ZERO), holder, atLeast, renew, readFirst);
+        return new LockOptions(
+                lease, maxWait, within("Lock margin", time, Duration.ZERO), holder, atLeast, renew, readFirst);
     }
 
     /**
@@ -109,7 +116,8 @@ public final class LockOptions {
 
     /** Sets {@link #holder()}. */
     public LockOptions holder(String text) {
-        return new LockOptions(lease, maxWait, margin, Objects.requireNonNull(text, "holder"), atLeast, renew, readFirst);
+        return new LockOptions(
+                lease, maxWait, margin, Objects.requireNonNull(text, "holder"), atLeast, renew, readFirst);
     }
 
     /**
@@ -145,7 +153,8 @@ public final class LockOptions {
      * @throws IllegalArgumentException if renewal is enabled and the lease is below 1 second
      */
     public LockOptions renew(boolean inBackground) {
-        return new LockOptions(checkedLease(lease, inBackground), maxWait, margin, holder, atLeast, inBackground, readFirst);
+        return new LockOptions(
+                checkedLease(lease, inBackground), maxWait, margin, holder, atLeast, inBackground, readFirst);
     }
 
     boolean readFirst() {

@@ -85,7 +85,8 @@ final class LockQueue {
             resume();
         }
         LockOptions terms = idle && returns % RETURNS_PER_READ == 0 ? options.readFirst(true) : options;
-        Acquisition waiter = new Acquisition(loop, new LockKey(loop, name, terms), this::refused, wakeups::refused, wakeups::attempt);
+        Acquisition waiter = new Acquisition(
+                loop, new LockKey(loop, name, terms), this::refused, wakeups::refused, wakeups::attempt);
         if (first == null) {
             makeFirst(waiter);
         } else {

@@ -50,7 +50,12 @@ final class Queues implements Shareable {
     LockQueue lock(KvClient client, String name) {
         return locks.computeIfAbsent(
                 new Name(client, name),
-                key -> new LockQueue(loop(client), name, () -> watch(client, name), () -> openWatch(client, name), () -> locks.remove(key)));
+                key -> new LockQueue(
+                        loop(client),
+                        name,
+                        () -> watch(client, name),
+                        () -> openWatch(client, name),
+                        () -> locks.remove(key)));
     }
 
     private LockWatch openWatch(KvClient client, String name) {

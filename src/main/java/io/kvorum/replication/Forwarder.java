@@ -210,7 +210,8 @@ public final class Forwarder {
 
         private void send(WriteRequest attempt) {
             Future<WriteAnswer> call = nodes.isEmpty()
-                    ? Coordinator.guarded(() -> localFallback.orElseThrow().run().apply(attempt))
+                    ? Coordinator.guarded(
+                            () -> localFallback.orElseThrow().run().apply(attempt))
                     : forward(nodes.getFirst(), attempt);
             call.onComplete(written -> guarded(() -> succeeded(written)), failure -> guarded(() -> failed(failure)));
         }

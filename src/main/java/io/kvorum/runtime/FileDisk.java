@@ -264,7 +264,9 @@ public final class FileDisk implements Disk, AutoCloseable {
             // This disk's claim is on the same path, and passes to the replacement.
             HELD_HERE.remove(directory);
         }
-        if (exists(LOCK) && size(LOCK) > 0 && lastHolder(real) != ProcessHandle.current().pid()) {
+        if (exists(LOCK)
+                && size(LOCK) > 0
+                && lastHolder(real) != ProcessHandle.current().pid()) {
             throw new IOException("Another process has used the directory in its place");
         }
         replacement = open(real);

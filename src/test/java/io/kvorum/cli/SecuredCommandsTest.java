@@ -112,7 +112,8 @@ class SecuredCommandsTest extends CliTest {
                         ops.key().toString())
                 .succeeded();
         String cert = "--cert=" + ops.certificate();
-        as("", "put", cert, "--key", ops.key().toString(), "--key=a%20b", "1", "--raw-value").succeeded();
+        as("", "put", cert, "--key", ops.key().toString(), "--key=a%20b", "1", "--raw-value")
+                .succeeded();
         as("", "get", "--key=a%20b", cert, "--cert-key", ops.key().toString()).succeeded();
         as("", "count", "--key=" + ops.key(), cert).succeeded();
         as("", "count", cert).failed(2, "usage");

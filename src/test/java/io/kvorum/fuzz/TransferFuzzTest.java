@@ -178,7 +178,10 @@ class TransferFuzzTest {
             Verify.equal(page, expected(input.bytes()));
             ByteArrayOutputStream again = new ByteArrayOutputStream();
             List<byte[]> lines = page.records().stream().map(Record::line).toList();
-            TransferCodec.encodePage(new Slice(lines, List.of(), page.cursor(), page.total()), page.state(), page.promisedMillis())
+            TransferCodec.encodePage(
+                            new Slice(lines, List.of(), page.cursor(), page.total()),
+                            page.state(),
+                            page.promisedMillis())
                     .forEach(again::writeBytes);
             Verify.equal(expected(again.toByteArray()), page);
         }

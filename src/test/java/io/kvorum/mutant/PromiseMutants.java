@@ -37,7 +37,9 @@ final class PromiseMutants {
             Mutant.of("copy-ignores-unsynced-promise", "A copy heeds only the promise in the record.")
                     .in("paxos/Acceptor.java", "return areBelow &&", "return false &&")
                     .caughtByTest(STORE, "a crash must fall between two competing rounds"),
-            Mutant.of("earlier-transfer-opens-no-promise", "A record that lacks a promise is ignored if a later write came first.")
+            Mutant.of(
+                            "earlier-transfer-opens-no-promise",
+                            "A record that lacks a promise is ignored if a later write came first.")
                     .in("storage/engine/Appender.java", " || (received && limits.isReserved(copy))", "")
                     .caughtByTest(STORE, "a replica must change while a promise is lost"),
             Mutant.of("expiry-hides-restart-promise", "A read takes a dropped value for gone despite a lost promise.")
@@ -47,18 +49,30 @@ final class PromiseMutants {
                     .in("storage/engine/Appender.java", "limits.isReserved(held) && ", "")
                     .caughtByTest(STORE, "the history stays linearizable"),
             Mutant.of("full-disk-forgets-promises", "A dropped batch takes the unsynced promises with it.")
-                    .in("storage/engine/Appender.java", "pending.clear();", "pending.clear(); unsynced.copy().keySet().forEach(unsynced::remove);")
+                    .in(
+                            "storage/engine/Appender.java",
+                            "pending.clear();",
+                            "pending.clear(); unsynced.copy().keySet().forEach(unsynced::remove);")
                     .caughtByTest(STORE, "the disk must fill between two competing rounds"),
             Mutant.of("purge-under-unsynced-promise", "A key with an unsynced promise is purged.")
                     .in("storage/engine/Appender.java", " || unsynced.contains(key)", "")
                     .caughtByTest(STORE, "a round must begin during the purge"),
-            Mutant.of("purge-under-restart-promise", "A reserved key is purged while the floor is below the restart promise.")
-                    .in("replication/purge/ReservedRecords.java", "engine.unsyncedPromises().restartMillis() <= sinceMillis", "true")
+            Mutant.of(
+                            "purge-under-restart-promise",
+                            "A reserved key is purged while the floor is below the restart promise.")
+                    .in(
+                            "replication/purge/ReservedRecords.java",
+                            "engine.unsyncedPromises().restartMillis() <= sinceMillis",
+                            "true")
                     .caughtByTest(STORE, "a round must begin during the purge"),
-            Mutant.of("tombstone-purge-under-restart-promise", "A reserved tombstone is purged under a recent restart promise.")
+            Mutant.of(
+                            "tombstone-purge-under-restart-promise",
+                            "A reserved tombstone is purged under a recent restart promise.")
                     .in("replication/purge/TombstoneGuard.java", "!mayHaveRecentPromise(held, now)", "true")
                     .caughtByTest(STORE, "a round must begin during the purge"),
-            Mutant.of("handover-omits-unsynced-promises", "The bound for a transfer or a stop omits the promises in memory.")
+            Mutant.of(
+                            "handover-omits-unsynced-promises",
+                            "The bound for a transfer or a stop omits the promises in memory.")
                     .in(PROMISES, "ballot -> ballot.millis() + 1", "ballot -> 0")
                     .caughtByTest(STORE, "a replica must change while a promise is lost"),
             Mutant.of("move-inherits-no-promises", "A range transfer brings no restart promise.")
@@ -71,7 +85,10 @@ final class PromiseMutants {
                     .in("replication/paxos/PaxosReadRepair.java", "isOpen ? responded", "false ? responded")
                     .caughtByTest(SCHEDULES, "the restarted replica must respond last"),
             Mutant.of("unsynced-promises-below-level", "Promises are not synced although older builds may run.")
-                    .in("node/coordinator/ClusterVoters.java", "members.levels().isReached(Level.UNSYNCED_PROMISES)", "true")
+                    .in(
+                            "node/coordinator/ClusterVoters.java",
+                            "members.levels().isReached(Level.UNSYNCED_PROMISES)",
+                            "true")
                     .caughtByTest(SCHEDULES, "simulated builds all know the horizon"));
 
     private PromiseMutants() {}

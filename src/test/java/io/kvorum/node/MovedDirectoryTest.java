@@ -51,7 +51,10 @@ class MovedDirectoryTest extends NodesTest {
 
     private Path copy() {
         // A running node can rename a file between the listing and its copy.
-        return await().pollDelay(Duration.ZERO).atMost(PATIENCE).ignoreExceptions().until(this::tryCopy, Files::exists);
+        return await().pollDelay(Duration.ZERO)
+                .atMost(PATIENCE)
+                .ignoreExceptions()
+                .until(this::tryCopy, Files::exists);
     }
 
     private Path tryCopy() throws IOException {
@@ -108,7 +111,8 @@ class MovedDirectoryTest extends NodesTest {
         Path renamed = moveAside();
         assertOnlyReads();
         await().atMost(PATIENCE)
-                .until(() -> Http.get(nodes.url("node1", "/cluster/status")).body().contains("directory-replaced"));
+                .until(() ->
+                        Http.get(nodes.url("node1", "/cluster/status")).body().contains("directory-replaced"));
 
         Files.createSymbolicLink(data(), renamed);
 

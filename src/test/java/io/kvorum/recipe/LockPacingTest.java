@@ -62,7 +62,8 @@ class LockPacingTest {
     private List<Regular> regulars(int count, long restMillis) {
         return Stream.generate(cluster::program)
                 .limit(count)
-                .map(program -> new Regular(restMillis, () -> program.queue("job").take(PATIENT)))
+                .map(program ->
+                        new Regular(restMillis, () -> program.queue("job").take(PATIENT)))
                 .toList();
     }
 
@@ -90,7 +91,16 @@ class LockPacingTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1,0,1,true", "1,0,1,false", "2,0,1,true", "8,20,2,true", "8,20,2,false", "30,0,1,true", "1,20,7,true", "1,20,7,false"})
+    @CsvSource({
+        "1,0,1,true",
+        "1,0,1,false",
+        "2,0,1,true",
+        "8,20,2,true",
+        "8,20,2,false",
+        "30,0,1,true",
+        "1,20,7,true",
+        "1,20,7,false"
+    })
     void clients_of_earlier_releases_and_of_this_one_do_not_starve_each_other(
             int current, long restMillis, int earlier, boolean polls) {
         List<Regular> ours = regulars(current, restMillis);

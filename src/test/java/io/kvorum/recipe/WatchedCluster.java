@@ -57,7 +57,9 @@ final class WatchedCluster implements KvClient {
 
         LockQueue queue(String name) {
             return queues.computeIfAbsent(
-                    name, any -> new LockQueue(loop, name, () -> watches.of(name), () -> watches.ifOpen(name), () -> queues.remove(name)));
+                    name,
+                    any -> new LockQueue(
+                            loop, name, () -> watches.of(name), () -> watches.ifOpen(name), () -> queues.remove(name)));
         }
     }
 
@@ -113,7 +115,8 @@ final class WatchedCluster implements KvClient {
 
     @Override
     public Future<GetResult> get(String key, GetOptions options) {
-        return request(() -> failsReads ? Future.failedFuture(MemoryKvClient.outage()) : delayed(key(key).get(key, options), 2));
+        return request(() ->
+                failsReads ? Future.failedFuture(MemoryKvClient.outage()) : delayed(key(key).get(key, options), 2));
     }
 
     @Override

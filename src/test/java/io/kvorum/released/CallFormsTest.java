@@ -210,7 +210,8 @@ class CallFormsTest {
                 .isEqualTo(new TransferCodec.Asked(asked, "7-1"));
 
         String page = LINE + "\n{\"next\":\"7-2\"}\n";
-        assertThat(text(TransferCodec.encodePage(new Slice(List.of(RECORD.line()), List.of(), "7-2", 1), State.WHOLE, 0)))
+        assertThat(text(TransferCodec.encodePage(
+                        new Slice(List.of(RECORD.line()), List.of(), "7-2", 1), State.WHOLE, 0)))
                 .isEqualTo(page);
         assertThat(TransferCodec.decodePage(page.getBytes(UTF_8)))
                 .isEqualTo(new TransferPage(List.of(RECORD), "7-2", 0, null));

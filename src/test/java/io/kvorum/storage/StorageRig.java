@@ -49,6 +49,7 @@ public final class StorageRig implements StorageListener {
 
     /** The engine's messages for the operator. */
     public final List<String> notices = new ArrayList<>();
+
     public final List<String> damageReports = new ArrayList<>();
 
     /** The number of records in each group commit. */

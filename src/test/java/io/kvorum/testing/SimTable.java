@@ -49,6 +49,7 @@ public final class SimTable implements Table {
 
     /** Simulates a smaller compaction backlog, at which writes are still accepted. */
     private boolean isLagging;
+
     private boolean isFileUnreadable;
 
     /** Null until {@link #failCompaction}. */

@@ -101,7 +101,9 @@ public interface KeyPrinter {
             if (entry.contentType() != null) {
                 return entry.contentType().replace(" ", "");
             }
-            if (!types || entry.siblings().size() != 1 || !Utf8.isValid(entry.value().bytes())) {
+            if (!types
+                    || entry.siblings().size() != 1
+                    || !Utf8.isValid(entry.value().bytes())) {
                 return null;
             }
             return entry.value().isJson() ? "json" : "text";

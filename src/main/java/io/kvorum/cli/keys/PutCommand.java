@@ -137,7 +137,11 @@ public final class PutCommand extends ClientCommand {
                         output.json()
                                 ? result.answer().encodePrettily()
                                 : "stored" + ExpireCommand.until(result) + QuorumText.acknowledged(result.replicas()));
-        if (!json && type == null && !rawValue && !output.json() && JSON_SCALAR.matcher(typed).matches()) {
+        if (!json
+                && type == null
+                && !rawValue
+                && !output.json()
+                && JSON_SCALAR.matcher(typed).matches()) {
             console().tell("The value was stored as text. To store a boolean or a number, pass --json");
         }
     }

@@ -62,7 +62,8 @@ final class TransferRoutes {
                 Incarnation.parse(gate.incarnation()).mark(), isTooNew ? TransferPage.State.RECEIVING : state);
     }
 
-    private Answer page(Exchange exchange, TransferRequest request, TransferCursors cursors, Slice slice, long promised) {
+    private Answer page(
+            Exchange exchange, TransferRequest request, TransferCursors cursors, Slice slice, long promised) {
         if (!cursors.equals(cursors(request))) {
             throw TransferCursors.outdated();
         }
@@ -117,6 +118,7 @@ final class TransferRoutes {
     private Answer offer(Exchange exchange, TransferCursors cursors, SliceOrSize size, long promised) {
         gate.addTopologyHeaders(exchange);
         return Answer.lines(TransferCodec.encodeOffer(
-                new TransferOffer(cursors.incarnation(), cursors.state(), size.records(), size.inKeyOrder()), promised));
+                new TransferOffer(cursors.incarnation(), cursors.state(), size.records(), size.inKeyOrder()),
+                promised));
     }
 }

@@ -109,7 +109,8 @@ final class StoreWalks {
         walks.removeIf(walk -> now - walk.usedNanos > KEEP_NANOS);
         if (asked.cursor() == null) {
             Walk records = store.apply(new Selection(asked.wanted(), reservedOnly, asked.deletedBefore()));
-            return next(open(now), new Position(null, asked.withDigest() ? records : records.skippingDamage(), 0), asked);
+            return next(
+                    open(now), new Position(null, asked.withDigest() ? records : records.skippingDamage(), 0), asked);
         }
         for (OpenWalk walk : walks) {
             for (int i = 0; i < walk.positions.size(); i++) {

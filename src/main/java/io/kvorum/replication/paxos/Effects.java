@@ -49,7 +49,8 @@ final class Effects {
         if (!request.conditionsHold(AnswerJson.onlyValue(standing.versioned()))) {
             return AnswerJson.conditionFailed(standing);
         }
-        boolean expectsExpiry = request.expiry() != null && !request.expiry().equals(Expiry.NEVER) && !request.keepsExpiry();
+        boolean expectsExpiry =
+                request.expiry() != null && !request.expiry().equals(Expiry.NEVER) && !request.keepsExpiry();
         return request.isAdd()
                 ? Addition.of(request.options()).refusal(standing, nowMillis, expectsExpiry)
                 : AnswerJson.notFound(standing, standing.contextOrNull());

@@ -87,6 +87,8 @@ public record TransferPage(
      * reported.
      */
     public TransferPage passedOver() {
-        return state == null ? this : new TransferPage(records, cursor, total, State.PASSED_OVER, null, unreadable, promisedMillis);
+        return state == null
+                ? this
+                : new TransferPage(records, cursor, total, State.PASSED_OVER, null, unreadable, promisedMillis);
     }
 }

@@ -94,7 +94,8 @@ public final class DurableAcceptor {
                 ? proposal.record()
                 : Record.of(message.key(), after);
         limits.requireSupportedFormat(record);
-        // A ballot must be able to exceed the floor and the promise, even if they date from a time when all clocks were wrong.
+        // A ballot must be able to exceed the floor and the promise, even if they date from a time when all clocks were
+        // wrong.
         if (after.promised().millis() > Math.max(acceptor.floorMillis(), promised.millis()) + 1) {
             limits.requireNoSkewOfMember("The Paxos round's timestamp", after.promised(), before);
         }

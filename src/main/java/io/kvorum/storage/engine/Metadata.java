@@ -71,7 +71,8 @@ public final class Metadata {
         SegmentWriter writer = recovered.writer();
         this.syncMark = new SyncMarkKeeper(
                 ports,
-                () -> new SyncMark(writer.syncedCommit(), promiseFloor.durableMillis(), purgeFiles.own(), promiseHorizon.millis()),
+                () -> new SyncMark(
+                        writer.syncedCommit(), promiseFloor.durableMillis(), purgeFiles.own(), promiseHorizon.millis()),
                 wal::fail);
         this.lostRecords = recovered.lostRecords();
         this.identity = recovered.identity();

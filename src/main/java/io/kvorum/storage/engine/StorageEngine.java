@@ -86,7 +86,8 @@ public final class StorageEngine {
         DirectoryCopy copy = new DirectoryCopy(ports, settings, store, metadata);
         this.closing = new Closing(ports.disk(), ports.background(), writer, copy, listener::notice);
         this.snapshots = new Snapshots(ports, settings, listener, recovered, state, wal, space);
-        this.scrub = new FileScrub(ports, settings, listener, recovered, state, wal, snapshots, metadata, directory, table);
+        this.scrub =
+                new FileScrub(ports, settings, listener, recovered, state, wal, snapshots, metadata, directory, table);
         this.quotas = table == null
                 ? new QuotaKeeper(store, ports, settings.memory()::capacityFor, state::isOpen, () -> {})
                 : new QuotaKeeper(store, ports, counter -> table.capacityBytes(), state::isOpen, table::flush);
@@ -101,8 +102,12 @@ public final class StorageEngine {
                 memoryLimit,
                 new MemoryReserve(settings.memory().recordBytes(), store));
         this.capacity = new Capacity(
-                settings, store, wal, new Capacity.Guards(limits, memoryLimit, space, table, snapshots, quotas, directory));
-        this.unsynced = new UnsyncedPromises(metadata.promiseHorizon(), ports.clock(), settings.maxSkewMillis(), listener::notice);
+                settings,
+                store,
+                wal,
+                new Capacity.Guards(limits, memoryLimit, space, table, snapshots, quotas, directory));
+        this.unsynced = new UnsyncedPromises(
+                metadata.promiseHorizon(), ports.clock(), settings.maxSkewMillis(), listener::notice);
         WriteParts parts = new WriteParts(state, store, minter, limits, capacity, metadata.promiseFloor(), unsynced);
         this.appender = new Appender(settings, wal, hybridClock, parts);
         this.acceptor = new DurableAcceptor(parts, appender, ports.scheduler(), settings.fsync());

@@ -6,6 +6,7 @@ package io.kvorum.storage.engine;
  * @param pending whether any write is waiting for the disk
  * @param resolvedSequence a number that changes with each group commit
  */
-public record WriteProgress(boolean pending, long resolvedSequence, boolean diskFull, boolean memoryFull, boolean directoryReplaced) {
+public record WriteProgress(
+        boolean pending, long resolvedSequence, boolean diskFull, boolean memoryFull, boolean directoryReplaced) {
     public static final WriteProgress IDLE = new WriteProgress(false, 0, false, false, false);
 }

@@ -58,7 +58,8 @@ class PossibleHoldersTest {
             List<String> silent = new ArrayList<>(ids("abcdefgh"));
             Collections.shuffle(silent, random);
             while (!silent.isEmpty()) {
-                KeyRanges received = holders.gave(silent.remove(0), random.nextBoolean() ? State.WHOLE : State.GAINING, KeyRanges.NONE);
+                KeyRanges received = holders.gave(
+                        silent.remove(0), random.nextBoolean() ? State.WHOLE : State.GAINING, KeyRanges.NONE);
                 for (Topology list : lists) {
                     Ring ring = PLACEMENT.ring(0, list.ringMembers());
                     KeyRanges unseen = KeyRanges.inAtLeast(

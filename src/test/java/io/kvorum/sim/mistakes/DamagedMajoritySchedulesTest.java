@@ -66,7 +66,8 @@ class DamagedMajoritySchedulesTest {
     }
 
     private void assertCounts() {
-        site.await(30, "the voters", () -> site.members().stream().map(site::node).allMatch(SimNode::canVote));
+        site.await(
+                30, "the voters", () -> site.members().stream().map(site::node).allMatch(SimNode::canVote));
         site.members().forEach(at -> Futures.assertSucceeded(add(at)));
     }
 

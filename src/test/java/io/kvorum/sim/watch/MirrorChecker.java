@@ -167,7 +167,8 @@ public final class MirrorChecker {
 
     /** A node that is down or holds a later write may have accepted the value. */
     private boolean mayBeChosen(String key, Write write, ListedValue value) {
-        if (cluster.lastLossNanos() >= write.startNanos || cluster.time().nowNanos() - write.startNanos > UNPURGED_NANOS) {
+        if (cluster.lastLossNanos() >= write.startNanos
+                || cluster.time().nowNanos() - write.startNanos > UNPURGED_NANOS) {
             return true;
         }
         long holders = cluster.nodes().stream()

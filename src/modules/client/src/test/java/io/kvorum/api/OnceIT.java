@@ -44,7 +44,8 @@ class OnceIT extends OneNode {
         Supplier<String> function = () -> {
             assertThatThrownBy(() -> kv.once("busy", String.class, () -> fail("The function ran again"), NO_WAIT))
                     .isInstanceOf(InProgressException.class);
-            assertThatThrownBy(() -> kv.once("busy", String.class, () -> fail("The function ran again"), NO_WAIT.fingerprint("b")))
+            assertThatThrownBy(() -> kv.once(
+                            "busy", String.class, () -> fail("The function ran again"), NO_WAIT.fingerprint("b")))
                     .isInstanceOf(FingerprintMismatchException.class);
             return Thread.currentThread().getName();
         };
@@ -70,7 +71,8 @@ class OnceIT extends OneNode {
     void a_result_that_is_too_large_comes_with_the_exception() {
         byte[] large = new byte[1 << 20];
         assertNotStored(catchThrowable(() -> kv.once("large", byte[].class, () -> large)), large);
-        assertNotStored(catchThrowable(() -> kv.once("large", byte[].class, () -> fail("The function ran again"))), null);
+        assertNotStored(
+                catchThrowable(() -> kv.once("large", byte[].class, () -> fail("The function ran again"))), null);
     }
 
     @Test
@@ -104,6 +106,7 @@ class OnceIT extends OneNode {
         call.toCompletableFuture().cancel(true);
         payment.complete("paid");
 
-        assertThat(kv.once("cancelled", String.class, () -> fail("The function ran again"))).isEqualTo("paid");
+        assertThat(kv.once("cancelled", String.class, () -> fail("The function ran again")))
+                .isEqualTo("paid");
     }
 }

@@ -36,9 +36,11 @@ final class SessionWriter {
             return ifPresent(createOrRead(id, data.timesOnly(), again), current -> replace(current, data, principal));
         }
         IndexEntry entry = PrincipalIndex.newEntry(principal.get(), data.timeout());
-        CompletionStage<Optional<StoredSession>> empty = keys.createBeside(index.insert(entry, id), id, data.timesOnly());
+        CompletionStage<Optional<StoredSession>> empty =
+                keys.createBeside(index.insert(entry, id), id, data.timesOnly());
         // A proxy may refuse batches and still let single writes pass.
-        return empty.handle((created, failure) -> failure != null && !StepRetries.isOutage(SessionClient.unwrap(failure)))
+        return empty.handle(
+                        (created, failure) -> failure != null && !StepRetries.isOutage(SessionClient.unwrap(failure)))
                 .thenCompose(isRefused -> isRefused
                         ? overwrite(id, data, principal, true)
                         : ifPresent(empty, current -> replaceIndexed(current, data, Optional.of(entry))));
@@ -67,7 +69,8 @@ final class SessionWriter {
 
     private CompletionStage<Optional<StoredSession>> replace(
             StoredSession current, SessionData next, Optional<String> principal) {
-        return index.cover(current, principal, next.timeout()).thenCompose(entry -> replaceIndexed(current, next, entry));
+        return index.cover(current, principal, next.timeout())
+                .thenCompose(entry -> replaceIndexed(current, next, entry));
     }
 
     /** The entry, if there is one, must be in the index already. */
