@@ -86,9 +86,10 @@ public record Acceptor(Optional<Record> held, long floorMillis, long wallMillis)
 
     /** A write stays the same when a replica drops its receipts or its expired value. */
     private static boolean isSameWrite(Sibling one, Sibling other) {
-        return one == null || other == null
-                ? one == null && other == null
-                : one.dot().equals(other.dot()) && one.timestamp().equals(other.timestamp());
+        if (one == null || other == null) {
+            return one == null && other == null;
+        }
+        return one.dot().equals(other.dot()) && one.timestamp().equals(other.timestamp());
     }
 
     /** The state of a reserved key after a copy has arrived. The copy's promise is taken over in any case. */

@@ -172,7 +172,7 @@ public final class HttpWire implements Wire, AutoCloseable {
     private static boolean isFromIntendedNode(Call call, HttpClientResponse response) {
         String node = call.headers().get(InternalHeaders.RECEIVER);
         // Responses of the client API, to which requests are relayed, name no node.
-        return node == null || call.path().startsWith("/kv")
+        return (node == null || call.path().startsWith("/kv"))
                 ? response.statusCode() == OK
                 : node.equals(response.getHeader(InternalHeaders.NODE));
     }

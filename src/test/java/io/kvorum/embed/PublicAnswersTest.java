@@ -4,6 +4,7 @@ import static io.kvorum.embed.Answers.JSON;
 import static io.kvorum.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.cluster.ClusterId;
 import io.kvorum.config.ConfigLoader;
 import io.kvorum.testing.ApiBaseline;
 import io.kvorum.testing.FreePorts;
@@ -54,6 +55,7 @@ class PublicAnswersTest {
         Awaitility.await().until(() -> Http.get(url("/kv/none?r=all")).status() == 404);
         Awaitility.await().until(() -> Http.get(url("/cluster/nodes")).json().getJsonArray("nodes").stream()
                 .allMatch(member -> ((JsonObject) member).getString("lastContact") != null));
+        Awaitility.await().until(() -> Http.get(url("/health/live")).header(ClusterId.HEADER) != null);
     }
 
     private static String id(List<Integer> ports, int port) {

@@ -17,6 +17,7 @@ import io.kvorum.storage.table.ListedPage;
 import io.kvorum.storage.table.Selection;
 import io.kvorum.testing.Futures;
 import io.kvorum.testing.InlineBackground;
+import io.kvorum.testing.NeedsPosix;
 import io.kvorum.testing.TableContract;
 import io.kvorum.testing.Versions;
 import io.kvorum.version.Record;
@@ -512,6 +513,7 @@ class RocksTableTest extends TableContract {
     }
 
     @Test
+    @NeedsPosix
     void a_read_that_must_open_a_missing_file_meets_damage() throws IOException {
         // A start opens only 16 files, and the others when they are first read.
         int files = 40;
