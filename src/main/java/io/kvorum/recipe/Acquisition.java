@@ -2,6 +2,7 @@ package io.kvorum.recipe;
 
 import io.kvorum.client.ConflictException;
 import io.kvorum.client.PutResult;
+import io.kvorum.client.RejectedException;
 import io.kvorum.client.UnknownOutcomeException;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.port.Scheduler;
@@ -9,6 +10,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -41,6 +43,12 @@ final class Acquisition {
         /** A watch has just shown the key free, which is as good as a read. */
         JUST_RELEASED
     }
+
+    private static final Set<FailureCode> DENIALS = Set.of(
+            FailureCode.UNAUTHENTICATED,
+            FailureCode.FORBIDDEN,
+            FailureCode.TOO_MANY_FAILED_LOGINS,
+            FailureCode.TLS_REQUIRED);
 
     private final Loop loop;
     private final LeasedKey key;
@@ -160,13 +168,19 @@ final class Acquisition {
         long millis = Math.max(SHORTEST_BLIND_WRITE_MILLIS, Math.min(leftMillis(), LONGEST_BLIND_WRITE_MILLIS));
         return lease(() -> key.claimIfAbsent(Duration.ofMillis(millis))).recover(failure -> {
             boolean lostRace = failure instanceof LockHeldException && hint == Hint.JUST_RELEASED;
-            if (failure instanceof TimeoutException || (lostRace && leftMillis() > 0)) {
+            if (failure instanceof TimeoutException || isDenied(failure) || (lostRace && leftMillis() > 0)) {
                 return Future.failedFuture(failure);
             }
             // The read names the holder, finds a write that was not confirmed, or shows an outage.
             blindWriteInDoubt = failure instanceof UnknownOutcomeException;
             return readAndTake();
         });
+    }
+
+    /** A read would be denied too, and count as another failed login. */
+    private static boolean isDenied(Throwable failure) {
+        return failure instanceof RejectedException refusal
+                && refusal.code().filter(DENIALS::contains).isPresent();
     }
 
     /** In an outage a read fails harmlessly, whereas a write may take a lock that nobody uses. */
