@@ -63,6 +63,7 @@ class MutantDocumentsTest {
                                 && !MistakeMutants.ALL.contains(mutant)
                                 && !RestoreMutants.ALL.contains(mutant)
                                 && !RetryMutants.ALL.contains(mutant)
+                                && !PromiseMutants.ALL.contains(mutant)
                                 && !PurgeMutants.ALL.contains(mutant))
                         .toList());
         requireTable(FOLDER.resolve("watches.md"), WatchMutants.ALL);
@@ -75,6 +76,7 @@ class MutantDocumentsTest {
         requireTable(FOLDER.resolve("mistakes.md"), MistakeMutants.ALL);
         requireTable(FOLDER.resolve("restores.md"), RestoreMutants.ALL);
         requireTable(FOLDER.resolve("retries.md"), RetryMutants.ALL);
+        requireTable(FOLDER.resolve("promises.md"), PromiseMutants.ALL);
         requireTable(FOLDER.resolve("purges.md"), PurgeMutants.ALL);
         requireTable(FOLDER.resolve("replication.md"), RepairMutants.ALL);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.bus.Bus;
 import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.NodeBus;
+import io.kvorum.bus.StorageMessages.GetPromiseBound;
 import io.kvorum.bus.StorageMessages.Slice;
 import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Incarnations;
@@ -47,7 +48,8 @@ class TransferRoutesTest {
             @Override
             @SuppressWarnings("unchecked")
             public <A> Future<A> ask(String address, BusMessage<A> question, long timeoutMillis) {
-                return (Future<A>) Future.succeededFuture(new Slice(List.of(), List.of(), null, 0));
+                Object answer = question instanceof GetPromiseBound ? 0L : new Slice(List.of(), List.of(), null, 0);
+                return (Future<A>) Future.succeededFuture(answer);
             }
 
             @Override
