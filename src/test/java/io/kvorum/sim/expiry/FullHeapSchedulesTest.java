@@ -22,7 +22,7 @@ class FullHeapSchedulesTest {
         MemorySettings memory = new MemorySettings(1 << 20, 1 << 20, 0, 0, 2_048).sharing(grown -> pressure);
         PurgeScript script = new PurgeScript(EngineType.MEMORY, memory, "{}");
         script.write("lock:job", "held", PurgeScript.IF_ABSENT);
-        for (int i = 0; i < 60; i++) {
+        for (int i = 0; i < 240; i++) {
             script.tryWrite(script.a, "k" + i, VALUE, RequestOptions.NONE);
         }
         assertThat(assertFailed(script.tryWrite(script.a, "new", VALUE, RequestOptions.NONE)))
@@ -35,7 +35,7 @@ class FullHeapSchedulesTest {
 
         pressure = Heap.Pressure.LOW;
         script.advanceSeconds(1);
-        for (int i = 0; i < 60; i++) {
+        for (int i = 0; i < 240; i++) {
             script.put("k" + i, VALUE);
         }
     }
