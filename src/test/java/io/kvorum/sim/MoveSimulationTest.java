@@ -92,6 +92,6 @@ class MoveSimulationTest {
     @Tag("long")
     void conditional_writes_succeed_at_nodes_that_receive_the_keys_of_a_dead_member() {
         long seed = 69_242_527_692L;
-        Simulation.runMoving(seed, Tuning.draw(seed), null).coverage().requireAll("forwarded write refused");
+        Simulation.runMoving(seed, Tuning.draw(1), null).coverage().requireAll("forwarded write refused");
     }
 }
