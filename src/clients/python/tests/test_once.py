@@ -184,6 +184,8 @@ def test_waiters_share_the_result_of_a_runner_that_renews_its_lease(
             await asyncio.to_thread(until, lambda: node.stored["k"]["value"]["renewed"])
             with pytest.raises(FingerprintMismatchError):
                 await kv.once("k", never, fingerprint="coffee")
+            # Each waiter reads the key once before it waits.
+            await asyncio.to_thread(until, lambda: len(node.items) > len(waiters))
             node.items.clear()
             return ["paid"]
 

@@ -158,8 +158,8 @@ class OwnNodeIT {
                 .put("limits.valueBytes", 10_000);
         KvorumClusterManager manager = KvorumClusterManager.find(join(settings)).orElseThrow();
 
-        // The log cannot begin its next segment.
-        Files.move(directory.resolve("node1"), directory.resolve("moved"));
+        // A directory has taken the name of one of the log's next segments.
+        Files.createDirectory(directory.resolve("node1").resolve("wal-3.ndjson"));
         IntStream.range(0, 40).forEach(i -> manager.client().put("k" + i, "x".repeat(9_000)));
 
         assertThatThrownBy(() -> manager.failure().await()).isInstanceOf(IOException.class);
