@@ -171,15 +171,16 @@ class MixedClusterIT {
         }
     }
 
-    static Stream<Release> ofTheCurrentLevel() {
-        return Release.given().stream().filter(release -> !release.isBelowCurrentLevel());
+    static Stream<Release> fromLevel7() {
+        return Release.given().stream().filter(Release::knowsLevel7);
     }
 
     @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("ofTheCurrentLevel")
-    void a_released_node_of_the_current_level_may_come_late_to_a_new_cluster(Release release) {
+    @MethodSource("fromLevel7")
+    void a_released_node_may_come_late_to_a_new_cluster_that_is_held_at_its_level(Release release) {
         SampleKeys keys = release.keys();
         try (LocalNodes cluster = keys.cluster(directory, 3, 0)) {
+            cluster.node(1).set("cluster.maxLevel=" + release.level());
             cluster.node(1).install(today).start();
             cluster.start(today, 2);
             assertThat(cluster.api(1).put("session", "Ada", "?ttl=1h").status()).isEqualTo(200);
