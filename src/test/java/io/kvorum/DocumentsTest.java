@@ -56,6 +56,7 @@ class DocumentsTest {
                                     Path.of("src/test/java/io/kvorum/mutant/backups.md"),
                                     Path.of("src/test/java/io/kvorum/mutant/client.md"),
                                     Path.of("src/test/java/io/kvorum/mutant/mistakes.md"),
+                                    Path.of("src/test/java/io/kvorum/mutant/promises.md"),
                                     Path.of("src/test/java/io/kvorum/mutant/purges.md"),
                                     Path.of("src/test/java/io/kvorum/mutant/restores.md"),
                                     Path.of("src/test/java/io/kvorum/mutant/watches.md")),
