@@ -10,7 +10,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -43,12 +42,6 @@ final class Acquisition {
         /** A watch has just shown the key free, which is as good as a read. */
         JUST_RELEASED
     }
-
-    private static final Set<FailureCode> DENIALS = Set.of(
-            FailureCode.UNAUTHENTICATED,
-            FailureCode.FORBIDDEN,
-            FailureCode.TOO_MANY_FAILED_LOGINS,
-            FailureCode.TLS_REQUIRED);
 
     private final Loop loop;
     private final LeasedKey key;
@@ -180,7 +173,7 @@ final class Acquisition {
     /** A read would be denied too, and count as another failed login. */
     private static boolean isDenied(Throwable failure) {
         return failure instanceof RejectedException refusal
-                && refusal.code().filter(DENIALS::contains).isPresent();
+                && refusal.code().filter(Retries.ACCESS_DENIED::contains).isPresent();
     }
 
     /** In an outage a read fails harmlessly, whereas a write may take a lock that nobody uses. */

@@ -6,7 +6,6 @@ import io.kvorum.client.AddOptions;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientException;
 import io.kvorum.client.UnknownOutcomeException;
-import io.kvorum.failure.FailureCode;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -14,7 +13,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.LongUnaryOperator;
 
 /**
@@ -23,13 +21,6 @@ import java.util.function.LongUnaryOperator;
  * version understand. Used on one context.
  */
 final class Counting {
-    /** An update would be refused too, and a second failed login counts against the caller's address. */
-    private static final Set<FailureCode> ACCESS_DENIED = Set.of(
-            FailureCode.UNAUTHENTICATED,
-            FailureCode.FORBIDDEN,
-            FailureCode.TOO_MANY_FAILED_LOGINS,
-            FailureCode.TLS_REQUIRED);
-
     private final KvClient client;
 
     /** The queued changes. A key has an entry while a request for it is in flight. */
@@ -88,7 +79,7 @@ final class Counting {
     private static boolean mayUpdateInstead(Throwable failure) {
         if (failure instanceof KvClientException refusal) {
             return !(refusal instanceof UnknownOutcomeException)
-                    && refusal.code().filter(ACCESS_DENIED::contains).isEmpty();
+                    && refusal.code().filter(Retries.ACCESS_DENIED::contains).isEmpty();
         }
         return failure instanceof UnsupportedOperationException;
     }

@@ -2,12 +2,21 @@ package io.kvorum.recipe;
 
 import io.kvorum.client.UnavailableException;
 import io.kvorum.client.UnknownOutcomeException;
+import io.kvorum.failure.FailureCode;
 import io.vertx.core.Future;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Retries calls that are safe to repeat. */
 final class Retries {
+    /** After these, another kind of request would be refused too, and a second failed login counts against the caller's address. */
+    static final Set<FailureCode> ACCESS_DENIED = Set.of(
+            FailureCode.UNAUTHENTICATED,
+            FailureCode.FORBIDDEN,
+            FailureCode.TOO_MANY_FAILED_LOGINS,
+            FailureCode.TLS_REQUIRED);
+
     private static final int ATTEMPTS = 3;
 
     private Retries() {}
