@@ -31,7 +31,7 @@ class JdkModulesTest {
 
     @Test
     void a_node_runs_with_the_modules_that_the_manual_lists() throws Exception {
-        assertThat(Path.of("src/docs/operate/deploy.md")).content(UTF_8).contains("--add-modules " + JdkModules.ALL);
+        assertThat(Path.of("src/docs/reference/jvm.md")).content(UTF_8).contains("--add-modules " + JdkModules.ALL);
         assertThat(startNode(JdkModules.ALL, 0)).contains("is ready").doesNotContain("NoClassDefFoundError");
     }
 

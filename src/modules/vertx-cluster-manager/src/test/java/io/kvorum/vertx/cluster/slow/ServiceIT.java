@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the code of vertx-service.md. */
+/** Runs the code of vertx-cluster.md. */
 @Timeout(120)
 class ServiceIT {
     private Vertx vertx;
@@ -65,7 +65,7 @@ class ServiceIT {
         Path sources = Path.of("src/test/java/io/kvorum/vertx/cluster/slow");
         String code =
                 Files.readString(sources.resolve("ServiceIT.java")) + Files.readString(sources.resolve("Leader.java"));
-        String page = Files.readString(Path.of("../../docs/develop/vertx-service.md"));
+        String page = Files.readString(Path.of("../../docs/develop/vertx-cluster.md"));
 
         assertThat(Pattern.compile("(?s)```java\n(.*?)```").matcher(page).results())
                 .isNotEmpty()
