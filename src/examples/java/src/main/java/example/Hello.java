@@ -20,7 +20,7 @@ public final class Hello {
             Optional<Order> order = kv.get("order:7", Order.class);
 
             try (FencedLock lock = kv.lock("report")) {
-                System.out.println(order.orElseThrow() + ", under the token " + lock.token());
+                System.out.println(order.orElseThrow() + ", with fencing token " + lock.token());
             }
             kv.keys("order:").forEach(System.out::println);
         }
