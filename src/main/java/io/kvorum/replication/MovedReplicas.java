@@ -2,7 +2,6 @@ package io.kvorum.replication;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.port.Scheduler;
 import io.kvorum.quorum.Quorum;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.quorum.Verdict;
@@ -35,7 +34,7 @@ final class MovedReplicas {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final Hints hints;
-    private final Promise<WriteAnswer> response = Promise.promise();
+    private final Promise<WriteAnswer> decision = Promise.promise();
 
     /** Whether a replica refused the record because the key has a Paxos promise. */
     private boolean keyReserved;
@@ -71,8 +70,8 @@ final class MovedReplicas {
      */
     Future<WriteAnswer> start(List<String> acked) {
         tally.replicas().stream().filter(acked::contains).forEach(tally::acked);
-        Scheduler.Cancellable deadline =
-                ports.scheduler().after(ports.millisUntil(request.deadlineNanos()), this::failWithUnknownOutcome);
+        Future<WriteAnswer> response =
+                ports.withDeadline(decision.future(), request.deadlineNanos(), this::unknownOutcome);
         long callDeadlineNanos = ports.nanosIn(settings.peerTimeoutMillis());
         decide();
         for (String node : tally.pending()) {
@@ -80,7 +79,7 @@ final class MovedReplicas {
                     .store(node, record, callDeadlineNanos)
                     .onComplete(stored -> onAck(node), failure -> onFailure(node, failure));
         }
-        return response.future().onComplete(ended -> deadline.cancel());
+        return response;
     }
 
     /** Whether a Paxos round may complete the write; see {@link WriteCoordination#leftToPaxos}. */
@@ -105,23 +104,23 @@ final class MovedReplicas {
     private void decide() {
         if (tally.verdict() == Verdict.REACHED) {
             boolean strict = QuorumSpec.isStrict(spec.n(), quorum.required(), spec.r());
-            response.tryComplete(new WriteAnswer(
+            decision.tryComplete(new WriteAnswer(
                     earlierResult.key(),
                     earlierResult.versioned(),
                     earlierResult.timestamp(),
                     new QuorumResult(
                             spec.n(), quorum.required(), tally.replicas().size(), tally.ackedBy(), strict)));
         } else if (tally.verdict() == Verdict.IMPOSSIBLE) {
-            failWithUnknownOutcome();
+            decision.tryFail(unknownOutcome());
         }
     }
 
-    private void failWithUnknownOutcome() {
-        response.tryFail(new KvorumException(
+    private KvorumException unknownOutcome() {
+        return new KvorumException(
                 FailureCode.OUTCOME_UNKNOWN,
                 "The key's replicas changed while the write was in progress, so the write may or may not take effect."
                         + " It needed acknowledgements from " + quorum + ", but got "
                         + (tally.ackedBy().isEmpty() ? "none" : "them only from " + ListFormat.format(tally.ackedBy())),
-                Map.of("required", tally.required(), "acked", tally.ackedBy().size(), "ackedBy", tally.ackedBy())));
+                Map.of("required", tally.required(), "acked", tally.ackedBy().size(), "ackedBy", tally.ackedBy()));
     }
 }

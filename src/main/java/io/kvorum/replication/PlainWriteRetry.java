@@ -2,7 +2,6 @@ package io.kvorum.replication;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.port.Scheduler;
 import io.kvorum.quorum.Quorum;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.quorum.Verdict;
@@ -94,8 +93,8 @@ final class PlainWriteRetry {
         Record barrier = Record.of(request.key(), Versioned.barringRoundsUpTo(timestamp));
         WriteTally tally = new WriteTally(majority);
         Promise<Void> barrierStored = Promise.promise();
-        Scheduler.Cancellable deadline = ports.scheduler()
-                .after(ports.millisUntil(request.deadlineNanos()), () -> barrierStored.tryFail(noMajority(tally)));
+        Future<Void> storedInTime =
+                ports.withDeadline(barrierStored.future(), request.deadlineNanos(), () -> noMajority(tally));
         for (String node : majority.nodes()) {
             ports.replicas()
                     .store(node, barrier, ports.nanosIn(settings.peerTimeoutMillis()))
@@ -117,7 +116,7 @@ final class PlainWriteRetry {
                         }
                     });
         }
-        return barrierStored.future().andThen(ended -> deadline.cancel());
+        return storedInTime;
     }
 
     private static KvorumException noMajority(WriteTally tally) {

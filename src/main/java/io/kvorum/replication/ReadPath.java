@@ -14,6 +14,7 @@ import io.kvorum.request.Waits;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
@@ -42,6 +43,8 @@ final class ReadPath {
         this.paxos = paxos;
         this.checks = new RequestChecks(ports, layout);
         this.reads = new ReadCoordination.Shared(
+                settings,
+                ports,
                 new ReadRepair(settings, ports),
                 new HedgeDelay(settings.peerTimeoutMillis()),
                 largeReads,
@@ -110,9 +113,9 @@ final class ReadPath {
         Quorum quorum = RequestChecks.requireQuorum(asOf, request.key(), required, FailureCode.READ_QUORUM_UNAVAILABLE);
         checks.requireTimeLeft(request.deadlineNanos());
         List<String> order = contactOrder(quorum.nodes(), reads.hedgeDelay());
-        ReadCoordination read = new ReadCoordination(request, order, quorum, asOf, settings, ports, reads)
-                .monotonic(observer)
-                .yieldingToPaxos(() -> usesPaxosIfReserved && observer == null && canSkipReplicas(request, quorum));
+        BooleanSupplier yieldsToPaxos =
+                () -> usesPaxosIfReserved && observer == null && canSkipReplicas(request, quorum);
+        ReadCoordination read = new ReadCoordination(request, order, quorum, asOf, observer, yieldsToPaxos, reads);
         return read.start().transform(result -> {
             if (result.failed() && read.isOvertakenByRound() && !ports.isOver(request.deadlineNanos())) {
                 return readReserved(request);

@@ -2,7 +2,10 @@ package io.kvorum.replication;
 
 import io.kvorum.port.Clock;
 import io.kvorum.port.Scheduler;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * The ports that all replication code of one node uses, with helpers for deadlines.
@@ -24,5 +27,26 @@ public record ReplicationPorts(Replicas replicas, Clock clock, Scheduler schedul
     /** Whether a deadline has passed. */
     public boolean isOver(long deadlineNanos) {
         return deadlineNanos - clock.nanoTime() <= 0;
+    }
+
+    /**
+     * Yields the future's result, or fails at the deadline if there is none by then. This is {@code Future.timeout} on
+     * the {@link Scheduler}, so it also runs on virtual time. The work behind the future is not stopped.
+     *
+     * @param timeoutFailure called only on a timeout, so it can report which replicas had responded by then
+     */
+    public <T> Future<T> withDeadline(Future<T> future, long deadlineNanos, Supplier<Throwable> timeoutFailure) {
+        Promise<T> bounded = Promise.promise();
+        Scheduler.Cancellable timer =
+                scheduler.after(millisUntil(deadlineNanos), () -> bounded.tryFail(timeoutFailure.get()));
+        future.onComplete((result, failure) -> {
+            timer.cancel();
+            if (failure == null) {
+                bounded.tryComplete(result);
+            } else {
+                bounded.tryFail(failure);
+            }
+        });
+        return bounded.future();
     }
 }

@@ -3,7 +3,6 @@ package io.kvorum.replication;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.failure.Outcome;
-import io.kvorum.port.Scheduler;
 import io.kvorum.quorum.Quorum;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.quorum.Verdict;
@@ -41,11 +40,8 @@ final class WriteCoordination {
     private final Quorum quorum;
     private final QuorumSpec spec;
 
-    /** The client's response. Replica results that arrive after it has completed can still add hints. */
-    private final Promise<WriteAnswer> response = Promise.promise();
-
-    /** The timer that fails the write at its deadline. It starts once the write has been minted. */
-    private Scheduler.Cancellable deadlineTimer = () -> {};
+    /** Completes with the tally's verdict. Replica results that arrive after it, or after the deadline, can still add hints. */
+    private final Promise<WriteAnswer> decision = Promise.promise();
 
     /** The replicas that missed the write and have no hint yet; see {@link #addHints}. */
     private final List<String> missedBy = new ArrayList<>(0);
@@ -88,9 +84,15 @@ final class WriteCoordination {
     Future<WriteAnswer> start() {
         request.waits().waitFor(Waits.Cause.DISK);
         Future<Minted> minting = ports.replicas().mint(request);
-        fanOut.trackInFlight(response.future());
-        minting.onComplete(this::sendToReplicas, response::tryFail);
-        return response.future();
+        Future<WriteAnswer> response = minting.compose(written -> awaitQuorum());
+        fanOut.trackInFlight(response);
+        // Sending comes last, because this write counts towards the load that decides which copies are deferred.
+        minting.onSuccess(this::sendToReplicas);
+        return response;
+    }
+
+    private Future<WriteAnswer> awaitQuorum() {
+        return ports.withDeadline(decision.future(), request.deadlineNanos(), this::timeoutFailure);
     }
 
     /**
@@ -105,7 +107,6 @@ final class WriteCoordination {
 
     private void sendToReplicas(Minted written) {
         minted = written;
-        deadlineTimer = ports.scheduler().after(ports.millisUntil(request.deadlineNanos()), this::onTimeout);
         deferrable = fanOut.chooseDeferrable(quorum);
         for (String node : replicas) {
             if (node.equals(settings.self())) {
@@ -179,8 +180,7 @@ final class WriteCoordination {
         try {
             step.run();
         } catch (RuntimeException e) {
-            deadlineTimer.cancel();
-            response.tryFail(e);
+            decision.tryFail(e);
         }
     }
 
@@ -189,11 +189,14 @@ final class WriteCoordination {
         if (maybeApplied || !tally.ackedBy().isEmpty()) {
             addHints();
         }
+        if (decision.future().isComplete()) {
+            return;
+        }
         Verdict verdict = tally.verdict();
         if (verdict == Verdict.REACHED) {
-            onQuorumReached();
+            decision.complete(currentResult());
         } else if (verdict == Verdict.IMPOSSIBLE) {
-            fail("Too few replicas acknowledged the write");
+            decision.fail(quorumFailure("Too few replicas acknowledged the write"));
         }
     }
 
@@ -206,13 +209,6 @@ final class WriteCoordination {
             hints.add(node, minted.record());
         }
         missedBy.clear();
-    }
-
-    private void onQuorumReached() {
-        deadlineTimer.cancel();
-        if (!response.future().isComplete()) {
-            response.tryComplete(currentResult());
-        }
     }
 
     boolean isMinted() {
@@ -230,30 +226,25 @@ final class WriteCoordination {
         return new WriteAnswer(request.key(), minted.record().versioned(), minted.timestamp(), quorumResult);
     }
 
-    private void onTimeout() {
-        fail("Timed out waiting for replicas to acknowledge the write");
+    private KvorumException timeoutFailure() {
+        return quorumFailure("Timed out waiting for replicas to acknowledge the write");
     }
 
-    /** Fails the write: definitely if no replica can have it, and otherwise with an unknown outcome. */
-    private void fail(String reason) {
-        deadlineTimer.cancel();
-        if (response.future().isComplete()) {
-            return;
-        }
+    /** The write's failure: definite if no replica can have the write, and otherwise with an unknown outcome. */
+    private KvorumException quorumFailure(String reason) {
         List<String> acked = tally.ackedBy();
         boolean appliedNowhere = acked.isEmpty() && tally.pending().isEmpty() && !maybeApplied;
         if (appliedNowhere && replicas.size() == 1) {
-            response.tryFail(lastFailure);
-            return;
+            return lastFailure;
         }
-        response.tryFail(new KvorumException(
+        return new KvorumException(
                 appliedNowhere ? FailureCode.WRITE_QUORUM_UNAVAILABLE : FailureCode.OUTCOME_UNKNOWN,
                 reason + ": "
                         + (quorum.isJoint() ? quorum.shortfall(acked) : "needed " + required + ", got " + acked.size())
                         + describeNodes(". The write failed on ", tally.failedNodes())
                         + describeNodes(". No response yet from ", tally.pending())
                         + (lastFailure == null ? "" : ". Last error: " + lastFailure.getMessage()),
-                Map.of("required", required, "acked", acked.size(), "ackedBy", acked)));
+                Map.of("required", required, "acked", acked.size(), "ackedBy", acked));
     }
 
     private static String describeNodes(String lead, List<String> nodes) {

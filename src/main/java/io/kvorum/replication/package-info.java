@@ -8,8 +8,9 @@
  * earlier runs in a child scope.
  *
  * <p>Package rule: uses only {@code Future} and {@code Promise} of Vert.x, and is called on the coordinator's event
- * loop. All effects go through ports, and time comes from {@code Clock} and {@code Scheduler}, never from
- * {@code Future.timeout}. A whole cluster can therefore run in one thread on virtual time.
+ * loop. All effects go through ports, and time comes from {@code Clock} and {@code Scheduler}, so
+ * {@code ReplicationPorts.withDeadline} takes the place of {@code Future.timeout}. A whole cluster can therefore run in
+ * one thread on virtual time.
  *
  * @see <a href="../../../../../docs/internals/replication.md">Replication</a>
  */

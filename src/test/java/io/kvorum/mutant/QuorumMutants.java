@@ -10,7 +10,7 @@ final class QuorumMutants {
     private static final String READ_PATH = "replication/ReadPath.java";
     private static final String WRITE_PATH = "replication/WritePath.java";
     private static final String DEADLINE =
-            "        deadlineTimer = ports.scheduler().after(ports.millisUntil(request.deadlineNanos()), this::onTimeout);\n";
+            "ports.withDeadline(decision.future(), request.deadlineNanos(), this::timeoutFailure)";
 
     private static final String LIST = "replication/ListTally.java";
     private static final String LISTS_NOTHING = "nobody lists the keys of the clusters that are simulated here";
@@ -22,9 +22,9 @@ final class QuorumMutants {
     static final List<Mutant> ALL = List.of(
             Mutant.of("failed-replica-answers-a-read", "A replica that failed counts as one that has nothing.")
                     .in(
-                            READ,
-                            "failure -> guarded(() -> failed(node, failure)));",
-                            "failure -> guarded(() -> responded(node, null)));")
+                            "replication/ReadFanOut.java",
+                            "listener.failed(node, failure);",
+                            "listener.responded(node, null);")
                     .caughtBySeed(20, Promise.READS_SEE_ACKNOWLEDGED_WRITES),
             Mutant.of("list-beyond-the-shortest-page", "A page of a list goes on where one node has not looked yet.")
                     .in(LIST, "key != null && isWithin(key, upTo)", "key != null")
@@ -71,10 +71,7 @@ final class QuorumMutants {
                             """)
                     .caughtBySeed(40, Promise.REPLICAS_AGREE),
             Mutant.of("answered-before-blocking-repair", "A read answers while its blocking repair is under way.")
-                    .in(
-                            READ,
-                            "blockingRepair.start().onComplete(held -> complete(result), failure",
-                            "complete(result);\n            blockingRepair.start().onComplete(held -> {}, failure")
+                    .in(READ, "Future<Void> repaired =", "complete(result);\n        Future<Void> repaired =")
                     .caughtBySeed(153, Promise.READS_NEVER_GO_BACK),
             Mutant.of(
                             "sent-called-not-applied",
@@ -90,7 +87,7 @@ final class QuorumMutants {
                             "replication.ReadCoordinationTest",
                             "peers have their own, shorter time; the first seed to exceed all of it is 2241"),
             Mutant.of("write-deadline-ignored", "A write does not end at its deadline.")
-                    .in(WRITE, DEADLINE, "")
+                    .in(WRITE, DEADLINE, "decision.future()")
                     .caughtByTest("replication.WriteCoordinationTest", "a simulated disk seldom hangs for that long"),
             Mutant.of("expired-call-sent", "What waited past its deadline is sent to the peer all the same.")
                     .in(

@@ -6,7 +6,6 @@ import io.kvorum.paxos.PaxosMessage;
 import io.kvorum.paxos.PaxosMessage.Accept;
 import io.kvorum.paxos.PaxosMessage.Prepare;
 import io.kvorum.paxos.Vote;
-import io.kvorum.port.Scheduler;
 import io.kvorum.quorum.Quorum;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.quorum.Verdict;
@@ -37,7 +36,12 @@ final class AcceptorCalls {
     private final ProposerContext context;
     private final ReplicationPorts ports;
     private final String self;
-    private final Promise<Proposer.Learned> result = Promise.promise();
+
+    /** Completes when the proposer has learned a state, or has given up. */
+    private final Promise<Proposer.Learned> decision = Promise.promise();
+
+    /** The decision, limited by the deadline; null before {@link #start}. No step runs once it is complete. */
+    private Future<Proposer.Learned> result;
 
     private VoteGate.Electorate electorate;
     private BiConsumer<String, Vote> observer = (node, vote) -> {};
@@ -60,17 +64,19 @@ final class AcceptorCalls {
         this.self = context.settings().self();
     }
 
-    /** Runs the request's first step, and yields what is later passed to {@link #complete}. */
+    /**
+     * Runs the request's first step, and yields what is later passed to {@link #complete}. All phases, and the pauses
+     * between rounds, share one deadline.
+     */
     Future<Proposer.Learned> start(HybridTimestamp above, Runnable first) {
         minBallot = above;
-        Scheduler.Cancellable deadline =
-                ports.scheduler().after(ports.millisUntil(deadlineNanos), () -> giveUp(unavailable()));
+        result = ports.withDeadline(decision.future(), deadlineNanos, () -> clientFailure(unavailable()));
         guarded(() -> attempt(first));
-        return result.future().onComplete(ended -> deadline.cancel());
+        return result;
     }
 
     void complete(Proposer.Learned learned) {
-        result.tryComplete(learned);
+        decision.tryComplete(learned);
     }
 
     /** Looks up the key's present acceptors, and runs the step if enough of them are up. */
@@ -207,7 +213,7 @@ final class AcceptorCalls {
     private void giveUpAsFull(KvorumException full) {
         if (isAlone() && isFirstRound()) {
             // The refusal is definite, because no network could have delivered the proposal a second time.
-            result.tryFail(full);
+            decision.tryFail(full);
         } else {
             giveUp(full);
         }
@@ -233,11 +239,11 @@ final class AcceptorCalls {
     /** Runs a step unless the request has ended. Its client may have heard that nothing was written. */
     void guarded(Runnable step) {
         try {
-            if (!result.future().isComplete()) {
+            if (!result.isComplete()) {
                 step.run();
             }
         } catch (RuntimeException e) {
-            result.tryFail(e);
+            decision.tryFail(e);
         }
     }
 
@@ -246,7 +252,11 @@ final class AcceptorCalls {
     }
 
     private void giveUp(KvorumException why) {
-        result.tryFail(
-                change.mayBeWritten() ? new KvorumException(FailureCode.OUTCOME_UNKNOWN, why.getMessage()) : why);
+        decision.tryFail(clientFailure(why));
+    }
+
+    /** A failure is definite only while no acceptor can have the change. */
+    private KvorumException clientFailure(KvorumException why) {
+        return change.mayBeWritten() ? new KvorumException(FailureCode.OUTCOME_UNKNOWN, why.getMessage()) : why;
     }
 }
