@@ -59,7 +59,7 @@ final class ApiRouter implements Handler<HttpServerRequest> {
     private final Exchanges exchanges;
     private final Router router;
     private final List<ApiPath> paths = new ArrayList<>();
-    /** The paths that end in a key. They bypass the Vert.x Web router, which would normalize the key. */
+    /** The paths that end in a key. */
     private final List<ApiPath> keyPaths = new ArrayList<>();
 
     /** The entry under which requests that match no path are logged and counted. */
@@ -68,6 +68,12 @@ final class ApiRouter implements Handler<HttpServerRequest> {
     private final ApiPath allKeys;
     private final ConsoleRoutes console;
     private final ApiPath consolePath;
+
+    /**
+     * The request that the router is matching; null outside {@link #route}. Key routes use it instead of the router's
+     * wrapper, which spends time on an absolute URI when it is asked for the host or the remote address.
+     */
+    private HttpServerRequest routed;
 
     ApiRouter(
             Vertx vertx,
@@ -158,7 +164,7 @@ final class ApiRouter implements Handler<HttpServerRequest> {
         ApiPath path = exchanges.path(pattern, audience);
         paths.add(path);
         if (pattern.endsWith(KEY)) {
-            keyPaths.add(path);
+            addKeyRoute(path);
         } else {
             router.route(pattern).handler(context -> {
                 RequestTarget target = RequestTarget.of(context.request().uri());
@@ -171,6 +177,28 @@ final class ApiRouter implements Handler<HttpServerRequest> {
             });
         }
         return path;
+    }
+
+    /**
+     * A key can be any text, so its route matches the raw path, and captures nothing. Normalizing would turn {@code a/../b}
+     * into {@code b}, and the router would decode a parameter or a wildcard, and refuse {@code %zz} in its own way.
+     */
+    private void addKeyRoute(ApiPath path) {
+        keyPaths.add(path);
+        router.routeWithRegex("(?s)" + path.pattern().replace(KEY, ".*"))
+                .useNormalizedPath(false)
+                .setName(path.pattern())
+                // The other routes come later, because they refuse a path that they cannot normalize.
+                .order(Integer.MIN_VALUE + keyPaths.size())
+                .handler(context -> {
+                    RequestTarget target = RequestTarget.of(routed.uri());
+                    // Vert.x also finds a path in ftp://host/kv/a and http://host?/kv/a.
+                    if (hasPrefixOf(path, target)) {
+                        exchanges.run(path, routed, target);
+                    } else {
+                        notFound(context);
+                    }
+                });
     }
 
     @Override
@@ -190,10 +218,8 @@ final class ApiRouter implements Handler<HttpServerRequest> {
         } else if (target.path().equals(ALL_KEYS_PATH)
                 && (allKeys.supports(request.method()) || BrowserPolicy.isPreflight(request))) {
             exchanges.run(allKeys, request, target);
-        } else if (path != null) {
-            exchanges.run(path, request, target);
-        } else if (!console.takes(request, target)) {
-            router.handle(request);
+        } else if (path != null || !console.takes(request, target)) {
+            route(request);
         } else if (console.isOn()) {
             exchanges.run(consolePath, request, target);
         } else {
@@ -201,11 +227,21 @@ final class ApiRouter implements Handler<HttpServerRequest> {
         }
     }
 
+    private void route(HttpServerRequest request) {
+        routed = request;
+        router.handle(request);
+        routed = null;
+    }
+
+    private static boolean hasPrefixOf(ApiPath keyPath, RequestTarget target) {
+        return target.path()
+                .regionMatches(0, keyPath.pattern(), 0, keyPath.pattern().length() - KEY.length());
+    }
+
     /** Returns the matching path among those that end in a key; null if none matches. */
     private ApiPath matchKeyPath(RequestTarget target) {
         for (ApiPath path : keyPaths) {
-            int prefix = path.pattern().length() - KEY.length();
-            if (target.path().regionMatches(0, path.pattern(), 0, prefix)) {
+            if (hasPrefixOf(path, target)) {
                 return path;
             }
         }

@@ -67,6 +67,8 @@ class ApiRouterTest {
                 "/metrics/",
                 "*",
                 "http://localhost",
+                "ftp://localhost/kv/a",
+                "http://localhost?/kv/a",
                 "//kv/a",
                 "/../kv/a"
             })
@@ -94,6 +96,12 @@ class ApiRouterTest {
         RawHttp.Response answer = api.send(method, path);
         assertProblem(answer, 405, "method_not_allowed");
         assertThat(answer.header("Allow")).isEqualTo(allow);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/kv/%zz", "/kv/../%", "/kv/a\u0085b", "/cluster/owners/%zz", "/cluster/explain/%zz"})
+    void a_key_that_the_router_cannot_decode_still_reaches_its_route(String target) {
+        assertProblem(api.send("GET", target), 400, "invalid_key");
     }
 
     @Test
