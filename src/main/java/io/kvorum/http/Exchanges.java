@@ -215,7 +215,7 @@ final class Exchanges {
     }
 
     private ServerExchange open(ApiPath path, HttpServerRequest request, RequestTarget target) {
-        String id = ids.take(request.headers().get(ServerExchange.REQUEST_ID));
+        String id = ids.take(request.headers().get(ResponseWriter.REQUEST_ID));
         return new ServerExchange(this, request, new RequestAuth(guard, request), target, path, id, clock.nanoTime());
     }
 

@@ -1,7 +1,6 @@
 package io.kvorum.http;
 
 import io.kvorum.access.Caller;
-import io.kvorum.cluster.Sickness;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.gateway.ItemOutcome;
@@ -10,60 +9,50 @@ import io.kvorum.http.exchange.Exchange;
 import io.kvorum.http.exchange.Problems;
 import io.kvorum.http.exchange.QueryParameters;
 import io.kvorum.http.guard.RequestAuth;
-import io.kvorum.http.server.Audience;
 import io.kvorum.http.server.BodyLines;
 import io.kvorum.http.server.BodyReader;
 import io.kvorum.http.server.Connections;
-import io.kvorum.http.server.HangUpCheck;
-import io.kvorum.http.server.PauseDetector;
 import io.kvorum.http.server.TlsState;
 import io.kvorum.http.watch.ServerSentEvents;
 import io.kvorum.http.watch.WatchRoutes;
-import io.kvorum.port.Scheduler;
-import io.kvorum.protocol.PeerCalls;
 import io.kvorum.replication.Coordinator;
 import io.kvorum.request.Abandonment;
-import io.kvorum.request.Attempt;
 import io.kvorum.request.RequestField;
 import io.kvorum.request.Waits;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The server's implementation of {@link Exchange}: one HTTP request and its response. Used on one event loop. */
+/**
+ * The server's implementation of {@link Exchange}: takes one HTTP request to its response, and keeps its outcome for the
+ * log and metrics. {@link RequestReader} reads, {@link ResponseWriter} writes, and {@link ExchangeMemory} accounts for
+ * the bodies of both. Used on one event loop.
+ */
 final class ServerExchange implements Exchange {
     private static final Logger LOG = LoggerFactory.getLogger(ServerExchange.class);
-
-    static final CharSequence REQUEST_ID = HttpHeaders.createOptimized("X-Request-Id");
-
-    /** A response larger than this counts against the node's body memory until it is written. */
-    private static final int LARGE_RESPONSE_BYTES = 64 * 1024;
-
-    /**
-     * The delay before closing a connection whose client is still sending. An immediate close might overtake the
-     * response.
-     */
-    private static final long LINGER_MILLIS = 1_000;
 
     private static final int OK = 200;
     private static final int UNAVAILABLE = FailureCode.DEADLINE_EXPIRED.status();
     private static final int UNKNOWN = FailureCode.OUTCOME_UNKNOWN.status();
 
-    private static final CharSequence TIME = HttpHeaders.createOptimized(Attempt.TIME_HEADER);
-    private static final CharSequence NO_STORE = HttpHeaders.createOptimized("no-store");
-
     private static final List<String> PROXY_HEADERS = List.of("X-Forwarded-For", "X-Real-IP", "Forwarded", "Via");
+
+    /** The phases of an exchange, which it goes through in this order, each once. */
+    private enum Phase {
+        /** There is no response yet. The first one offered is sent, and later ones are dropped. */
+        HANDLING,
+        /** The response is being written. Only a streamed one stays in this phase beyond one call. */
+        SENDING,
+        /** The connection has the whole response, or never will. The admission slot is free, and the outcome is logged. */
+        FINISHED
+    }
 
     private final Exchanges owner;
     private final HttpServerRequest request;
@@ -72,33 +61,20 @@ final class ServerExchange implements Exchange {
     private final ApiPath path;
     private final String requestId;
     private final long startNanos;
-    /** When the request finished arriving, including the body of a client request. Deadlines count from here. */
-    private long receivedNanos;
+    private final ExchangeMemory memory;
+    private final RequestReader reader;
+    private final ResponseWriter writer;
 
-    /**
-     * When the request head was read. A streamed batch updates this whenever more lines arrive, so that a process pause
-     * does not abandon the items that are read after it.
-     */
-    private long lastReadNanos;
+    private Phase phase = Phase.HANDLING;
+
     /** The shortest timeout that the client gave the request. */
     private long clientTimeoutMillis = Long.MAX_VALUE;
 
-    /** Whether the request passed admission control. Only then do its bodies count against the memory budget. */
+    /** Whether the request passed admission control. It then holds a slot until it finishes or begins following. */
     private boolean admitted;
-
-    /** The memory reserved for the request's body, in bytes. */
-    private long reservedBytes;
-
-    /** Whether the body's memory has been released, after which no more is reserved. */
-    private boolean memoryReleased;
 
     /** The wait times of the request's reads and writes; null until the first is timed. */
     private Waits.Longest waits;
-
-    private long sentBytes;
-
-    /** Completes when a streamed response body has been sent; null if the response is not streamed. */
-    private Future<Void> stream;
 
     /** The time until the request began waiting as a watch or long poll; negative if it has not. */
     private long untilFollowingNanos = -1;
@@ -111,12 +87,6 @@ final class ServerExchange implements Exchange {
 
     /** Null unless {@link #hasItems} is true. */
     private FailedItems failedItems;
-
-    /** Whether sending has begun. Only the first response is sent. */
-    private boolean responseStarted;
-
-    /** Whether the whole response has been sent, or never will be. */
-    private boolean finished;
 
     ServerExchange(
             Exchanges owner,
@@ -133,8 +103,9 @@ final class ServerExchange implements Exchange {
         this.path = path;
         this.requestId = requestId;
         this.startNanos = startNanos;
-        this.receivedNanos = startNanos;
-        this.lastReadNanos = startNanos;
+        this.memory = new ExchangeMemory(owner.memory());
+        this.reader = new RequestReader(owner, request, auth, path, memory, startNanos);
+        this.writer = new ResponseWriter(owner, request, auth, path, requestId);
     }
 
     @Override
@@ -237,12 +208,12 @@ final class ServerExchange implements Exchange {
     @Override
     public long deadlineNanos(long timeoutMillis) {
         clientTimeoutMillis = Math.min(clientTimeoutMillis, timeoutMillis);
-        return receivedNanos + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        return reader.receivedNanos() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     }
 
     @Override
     public long remainingMillis(long deadlineNanos) {
-        return TimeUnit.NANOSECONDS.toMillis(deadlineNanos - owner.nanoTime());
+        return reader.remainingMillis(deadlineNanos);
     }
 
     @Override
@@ -252,9 +223,7 @@ final class ServerExchange implements Exchange {
 
     @Override
     public boolean declaresBody() {
-        return request.version() == HttpVersion.HTTP_2
-                || header(HttpHeaders.CONTENT_LENGTH) != null
-                || header(HttpHeaders.TRANSFER_ENCODING) != null;
+        return reader.declaresBody();
     }
 
     @Override
@@ -271,56 +240,22 @@ final class ServerExchange implements Exchange {
 
     @Override
     public Future<byte[]> body(int limit) {
-        BodyReader reader = bodyReader(limit);
-        Future<byte[]> body = auth.verifyBody(reader.read());
-        Scheduler.Cancellable uploadTimer = owner.uploads().add(reader);
-        return body.onComplete(done -> uploadTimer.cancel()).compose(bytes -> {
-            receivedNanos = owner.nanoTime();
-            return pollForHangUp(receivedNanos).map(bytes);
-        });
+        return reader.body(limit);
     }
 
     @Override
     public Future<byte[]> body(int limit, long deadlineNanos) {
-        BodyReader reader = bodyReader(limit);
-        Future<byte[]> body = auth.verifyBody(reader.read());
-        Scheduler.Cancellable timer = owner.scheduler()
-                .after(
-                        remainingMillis(deadlineNanos),
-                        () -> reader.abort(
-                                FailureCode.DEADLINE_EXPIRED, "The request timed out before its body was complete"));
-        body.onComplete(done -> timer.cancel());
-        return PeerCalls.isForward(pattern())
-                ? body.compose(bytes -> pollForHangUp(owner.nanoTime()).map(bytes))
-                : body;
+        return reader.body(limit, deadlineNanos);
     }
 
     @Override
     public BodyLines lines(int maxLineBytes, Runnable listener) {
-        requireNoContentEncoding();
-        return new BodyLines(request, maxLineBytes, this::reserveMemory, owner.uploads(), () -> {
-            lastReadNanos = owner.nanoTime();
-            pollForHangUp(lastReadNanos).onSuccess(polled -> listener.run());
-        });
-    }
-
-    private Future<Void> pollForHangUp(long nowNanos) {
-        return HangUpCheck.of(request.connection()).poll(nowNanos, owner.scheduler());
+        return reader.lines(maxLineBytes, listener);
     }
 
     @Override
     public Abandonment abandonment(long timeoutMillis) {
-        HangUpCheck client = HangUpCheck.of(request.connection());
-        PauseDetector pauses = owner.pauses();
-        long since = lastReadNanos;
-        return () -> {
-            if (client.hasHungUp()) {
-                return Optional.of("The client closed the connection");
-            }
-            return pauses.hasDelayed(since, timeoutMillis)
-                    ? Optional.of("The node's process was paused for too long")
-                    : Optional.empty();
-        };
+        return reader.abandonment(timeoutMillis);
     }
 
     @Override
@@ -365,7 +300,7 @@ final class ServerExchange implements Exchange {
 
     /** The size of the response body, in bytes. */
     long sentBytes() {
-        return sentBytes;
+        return writer.sentBytes();
     }
 
     @Override
@@ -391,41 +326,15 @@ final class ServerExchange implements Exchange {
 
     @Override
     public void abort() {
-        if (!finished) {
+        if (phase != Phase.FINISHED) {
             Connections.abort(request.connection());
         }
-    }
-
-    private BodyReader bodyReader(int limit) {
-        requireNoContentEncoding();
-        return new BodyReader(request, limit, this::reserveMemory);
-    }
-
-    private void requireNoContentEncoding() {
-        String encoding = header(HttpHeaders.CONTENT_ENCODING);
-        if (encoding != null && !encoding.equalsIgnoreCase("identity")) {
-            throw new KvorumException(
-                    FailureCode.UNSUPPORTED_MEDIA_TYPE,
-                    "Content-Encoding " + encoding + " is not supported; send the body uncompressed");
-        }
-    }
-
-    private void reserveMemory(long bytes) {
-        if (admitted && !memoryReleased) {
-            owner.memory().reserve(bytes);
-            reservedBytes += bytes;
-        }
-    }
-
-    private void releaseMemory() {
-        memoryReleased = true;
-        owner.memory().release(reservedBytes);
-        reservedBytes = 0;
     }
 
     /** Records that the request holds an admission slot. */
     void markAdmitted() {
         admitted = true;
+        memory.beginCounting();
     }
 
     void fail(Throwable failure) {
@@ -444,7 +353,7 @@ final class ServerExchange implements Exchange {
         boolean isFiniteStream = answer.rest() != null && !isFollowing();
         if (isFiniteStream && !streamsResponses() && !method().equals(HttpMethod.HEAD)) {
             long maxBytes = auth.isSigned() ? Long.MAX_VALUE : CollectedAnswer.MAX_BYTES;
-            new CollectedAnswer(this, answer, maxBytes, TlsState.of(request.connection()) != null, this::reserveMemory)
+            new CollectedAnswer(this, answer, maxBytes, TlsState.of(request.connection()) != null, memory::reserve)
                     .collect()
                     .onComplete(this::send, this::fail);
         } else {
@@ -453,29 +362,61 @@ final class ServerExchange implements Exchange {
     }
 
     private void send(Answer answer) {
-        if (responseStarted) {
+        if (phase != Phase.HANDLING) {
             return;
         }
-        responseStarted = true;
+        phase = Phase.SENDING;
         boolean streamed = answer.rest() != null;
         if (!streamed) {
-            releaseMemory();
+            memory.release();
         }
-        HttpServerResponse response = request.response();
-        boolean disconnected = response.closed() || response.ended();
-        Answer actual = disconnected ? answer : writeOrRefuse(response, answer);
+        boolean disconnected = writer.isClosed();
+        Answer actual = disconnected ? answer : reserveOrRefuse(answer);
+        Future<Void> stream = disconnected ? null : write(actual);
         if (!request.isEnded() && !streamed) {
             BodyReader.discard(request);
-            if (shouldCloseConnection(actual)) {
-                request.connection().shutdown(LINGER_MILLIS, TimeUnit.MILLISECONDS);
-            }
+            writer.closeIfDue(actual);
         }
         if (stream == null) {
             boolean timeoutWasTooShort = admitted
-                    && timeoutWasTooShort(actual.status(), clientTimeoutMillis, owner.nanoTime() - receivedNanos);
+                    && timeoutWasTooShort(
+                            actual.status(), clientTimeoutMillis, owner.nanoTime() - reader.receivedNanos());
             finish(disconnected || timeoutWasTooShort ? Exchanges.CLIENT_GONE : statusForLog(actual.status()));
         } else {
             stream.onComplete(sent -> finish(statusForLog(actual.status())), this::abortStream);
+        }
+    }
+
+    /** Returns the response to write, with its memory reserved: the given one, or a refusal if that does not fit. */
+    private Answer reserveOrRefuse(Answer answer) {
+        try {
+            memory.reserveForResponse(answer.length(), mayWrite());
+            return answer;
+        } catch (KvorumException refused) {
+            return reserveOrRefuse(recordFailure(refused));
+        }
+    }
+
+    /** Returns the future of a streamed body's end; null if there is no stream to wait for. */
+    private Future<Void> write(Answer answer) {
+        try {
+            writer.setHead(answer, admitted);
+            Future<Void> sent =
+                    writer.send(answer, isFollowing(), mayWrite()).onComplete(done -> memory.releaseResponse());
+            return answer.rest() == null ? null : sent;
+        } catch (RuntimeException e) {
+            memory.releaseResponse();
+            // A partly written response cannot be retracted, so close the connection to show the client that it is
+            // invalid.
+            LOG.error(
+                    "Failed to write the response to request {} ({} {}{})",
+                    requestId,
+                    method(),
+                    pattern(),
+                    traceField(),
+                    e);
+            request.connection().close();
+            return null;
         }
     }
 
@@ -488,8 +429,8 @@ final class ServerExchange implements Exchange {
     }
 
     private void finish(int status) {
-        finished = true;
-        releaseMemory();
+        phase = Phase.FINISHED;
+        memory.release();
         long nanos = owner.nanoTime() - startNanos;
         if (isFollowing()) {
             Connections.setFollowing(request.connection(), false);
@@ -510,8 +451,7 @@ final class ServerExchange implements Exchange {
             return;
         }
         problem = Problems.toClientFailure(this, failure);
-        request.response().write(Buffer.buffer(Problems.line(this, problem))).onComplete(written -> request.connection()
-                .close());
+        writer.abortStream(Problems.line(this, problem));
         finish(problem.code().status());
     }
 
@@ -520,91 +460,5 @@ final class ServerExchange implements Exchange {
         boolean timedOut = status == UNAVAILABLE || status == UNKNOWN;
         boolean belowMinimum = timeoutMillis < Coordinator.MIN_FAIR_TIMEOUT_MILLIS;
         return timedOut && belowMinimum && TimeUnit.NANOSECONDS.toMillis(elapsedNanos) >= timeoutMillis;
-    }
-
-    /** Writes the response, or a refusal if there is no memory for it, and returns the one that it wrote. */
-    private Answer writeOrRefuse(HttpServerResponse response, Answer answer) {
-        long responseBytes = admitted && answer.length() > LARGE_RESPONSE_BYTES ? answer.length() : 0;
-        try {
-            owner.memory().reserveForResponse(responseBytes, mayWrite());
-        } catch (KvorumException refused) {
-            return writeOrRefuse(response, recordFailure(refused));
-        }
-        try {
-            Future<Void> sent =
-                    write(response, answer).onComplete(done -> owner.memory().release(responseBytes));
-            stream = answer.rest() == null ? null : sent;
-        } catch (RuntimeException e) {
-            owner.memory().release(responseBytes);
-            // A partly written response cannot be retracted, so close the connection to show the client that it is
-            // invalid.
-            LOG.error(
-                    "Failed to write the response to request {} ({} {}{})",
-                    requestId,
-                    method(),
-                    pattern(),
-                    traceField(),
-                    e);
-            request.connection().close();
-        }
-        return answer;
-    }
-
-    private boolean shouldCloseConnection(Answer answer) {
-        // A write sent while the node stops would have an unknown outcome, and the rest of a timed-out body is not
-        // worth waiting for.
-        return owner.isStopping() || answer.status() == FailureCode.REQUEST_TIMEOUT.status();
-    }
-
-    /**
-     * Whether to close the connection so that the client leaves this sick node. Behind a Kubernetes Service or any
-     * other TCP load balancer, only a new connection reaches another node.
-     */
-    private boolean shouldShedClient(Answer answer) {
-        return admitted
-                && answer.status() >= UNAVAILABLE
-                && owner.health().node().diagnosis().shedsTraffic();
-    }
-
-    private Future<Void> write(HttpServerResponse response, Answer answer) {
-        response.setStatusCode(answer.status());
-        sentBytes = answer.length();
-        auth.sign(answer.status(), answer.parts());
-        // No other code sets these headers, and adding a header costs less than replacing one.
-        response.headers()
-                .add(REQUEST_ID, requestId)
-                .add(HttpHeaders.DATE, owner.date().now())
-                .add(HttpHeaders.CACHE_CONTROL, NO_STORE);
-        long time = path.audience() == Audience.NODES ? 0 : owner.health().timeForIds();
-        if (time != 0) {
-            response.headers().add(TIME, Long.toString(time));
-        }
-        String sickness = owner.health().sickness();
-        if (sickness != null) {
-            response.headers().add(Sickness.HEADER, sickness);
-        }
-        if (shouldCloseConnection(answer) || shouldShedClient(answer)) {
-            response.putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
-        }
-        if (answer.contentType() == null) {
-            return response.end();
-        }
-        response.putHeader(HttpHeaders.CONTENT_TYPE, answer.contentType());
-        if (answer.rest() != null) {
-            response.setChunked(true);
-            return method().equals(HttpMethod.HEAD)
-                    ? response.end()
-                    : new BodyStream(
-                                    request,
-                                    owner.scheduler(),
-                                    isFollowing() ? null : owner.memory(),
-                                    mayWrite(),
-                                    () -> answer.rest()
-                                            .get()
-                                            .onSuccess(part -> sentBytes += part == null ? 0 : part.length))
-                            .send(answer.parts().get(0));
-        }
-        response.putHeader(HttpHeaders.CONTENT_LENGTH, Long.toString(answer.length()));
-        return method().equals(HttpMethod.HEAD) ? response.end() : BodyParts.send(response, answer.parts());
     }
 }
