@@ -194,35 +194,40 @@ public final class StatusCodec {
         if (!(json.getValue("state") instanceof String state) || epoch == null) {
             throw MalformedRecordException.content("the status is missing \"state\" or \"epoch\"");
         }
-        return new NodeStatus(
-                state,
-                text(json, "version"),
-                number(json, "level"),
-                epoch,
-                number(json, "keys"),
-                number(json, "diskUsedBytes"),
-                number(json, "diskFreeBytes"),
-                number(json, "memoryUsedBytes"),
-                number(json, "memoryLimitBytes"),
-                json.getValue("voting") instanceof JsonObject voting
-                        ? new VotingStatus(text(voting, "list"), text(voting, "state"), text(voting, "detail"))
-                        : null,
-                text(json, "accounts"),
-                json.getValue("clock") instanceof JsonObject clock
-                        ? new ClockStatus(text(clock, "state"), number(clock, "offsetMs"), text(clock, "detail"))
-                        : null,
-                json.getValue("copied") instanceof Number copied ? (Double) copied.doubleValue() : null,
-                json.getValue("unreachable") instanceof JsonArray ids ? texts(ids) : null,
-                json.getValue("requests") instanceof JsonObject requests ? ServedRequestsCodec.read(requests) : null,
-                json.getValue("storage") instanceof JsonObject storage ? storage(storage) : null,
-                Sickness.named(text(json, "sickness")),
-                json.getValue("quotas") instanceof JsonArray quotas ? quotas(quotas) : null,
-                number(json, "staleFiles"),
-                json.getValue("oldFiles") instanceof JsonObject oldFiles ? oldFiles(oldFiles) : null,
-                number(json, "heldBackBytes"),
-                json.getValue("tasks") instanceof JsonArray tasks ? TaskCodec.read(tasks) : null,
-                json.getValue("settings") instanceof JsonObject settings ? settings(settings) : null,
-                json.getValue("healing") instanceof JsonObject healing ? healing(healing) : null);
+        return NodeStatus.builder(state, epoch)
+                .version(text(json, "version"))
+                .level(number(json, "level"))
+                .keys(number(json, "keys"))
+                .diskUsedBytes(number(json, "diskUsedBytes"))
+                .diskFreeBytes(number(json, "diskFreeBytes"))
+                .memoryUsedBytes(number(json, "memoryUsedBytes"))
+                .memoryLimitBytes(number(json, "memoryLimitBytes"))
+                .voting(
+                        json.getValue("voting") instanceof JsonObject voting
+                                ? new VotingStatus(text(voting, "list"), text(voting, "state"), text(voting, "detail"))
+                                : null)
+                .accounts(text(json, "accounts"))
+                .clock(
+                        json.getValue("clock") instanceof JsonObject clock
+                                ? new ClockStatus(
+                                        text(clock, "state"), number(clock, "offsetMs"), text(clock, "detail"))
+                                : null)
+                .copied(json.getValue("copied") instanceof Number copied ? (Double) copied.doubleValue() : null)
+                .unreachable(json.getValue("unreachable") instanceof JsonArray ids ? texts(ids) : null)
+                .requests(
+                        json.getValue("requests") instanceof JsonObject requests
+                                ? ServedRequestsCodec.read(requests)
+                                : null)
+                .storage(json.getValue("storage") instanceof JsonObject storage ? storage(storage) : null)
+                .sickness(Sickness.named(text(json, "sickness")))
+                .quotas(json.getValue("quotas") instanceof JsonArray quotas ? quotas(quotas) : null)
+                .staleFiles(number(json, "staleFiles"))
+                .oldFiles(json.getValue("oldFiles") instanceof JsonObject oldFiles ? oldFiles(oldFiles) : null)
+                .heldBackBytes(number(json, "heldBackBytes"))
+                .tasks(json.getValue("tasks") instanceof JsonArray tasks ? TaskCodec.read(tasks) : null)
+                .settings(json.getValue("settings") instanceof JsonObject settings ? settings(settings) : null)
+                .healing(json.getValue("healing") instanceof JsonObject healing ? healing(healing) : null)
+                .build();
     }
 
     private static void writeSettings(JsonGenerator json, SettingsStatus settings) throws IOException {

@@ -16,7 +16,6 @@ import io.kvorum.cluster.status.SettingsStatus;
 import io.kvorum.cluster.status.StorageStatus;
 import io.kvorum.cluster.status.TaskStatus;
 import io.kvorum.cluster.status.VotingStatus;
-import io.kvorum.testing.NodeStatuses;
 import io.kvorum.version.MalformedRecordException;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -32,37 +31,39 @@ class StatusCodecTest {
 
     @Test
     void what_was_written_is_read_again() throws MalformedRecordException {
-        NodeStatus known = new NodeStatus(
-                "up",
-                "0.1.0",
-                2L,
-                4,
-                1L,
-                2L,
-                3L,
-                4L,
-                5L,
-                new VotingStatus("0.2", "waiting", "For b"),
-                "0a1b",
-                new ClockStatus("wrong", -7L, "Set it"),
-                0.5,
-                List.of("b", "c"),
-                new ServedRequests(counts(7), counts(8), counts(9), counts(10), counts(11)),
-                new StorageStatus("disk", 6, 7, 8),
-                Sickness.DISK_HUNG,
-                List.of(
+        NodeStatus known = NodeStatus.builder("up", 4)
+                .version("0.1.0")
+                .level(2L)
+                .keys(1L)
+                .diskUsedBytes(2L)
+                .diskFreeBytes(3L)
+                .memoryUsedBytes(4L)
+                .memoryLimitBytes(5L)
+                .voting(new VotingStatus("0.2", "waiting", "For b"))
+                .accounts("0a1b")
+                .clock(new ClockStatus("wrong", -7L, "Set it"))
+                .copied(0.5)
+                .unreachable(List.of("b", "c"))
+                .requests(new ServedRequests(counts(7), counts(8), counts(9), counts(10), counts(11)))
+                .storage(new StorageStatus("disk", 6, 7, 8))
+                .sickness(Sickness.DISK_HUNG)
+                .quotas(List.of(
                         new QuotaStatus("a/", 40L, 1, 2, true),
                         new QuotaStatus("b/", 12.5, 1, 2, true),
-                        new QuotaStatus("", null, 3, 4, false)),
-                1L,
-                new OldFilesStatus(true, 12, List.of("/data/set-aside-1.ndjson")),
-                4_096L,
-                List.of(
+                        new QuotaStatus("", null, 3, 4, false)))
+                .staleFiles(1L)
+                .oldFiles(new OldFilesStatus(true, 12, List.of("/data/set-aside-1.ndjson")))
+                .heldBackBytes(4_096L)
+                .tasks(List.of(
                         new TaskStatus("rebuild", 0.25, 1_000, 60L, 2, true, null),
-                        new TaskStatus("backup", null, 0, null, 400, false, new TaskStatus.Command("7", "10.0.0.7:1"))),
-                new SettingsStatus(Map.of("conflicts", "lww", "limits.valueBytes", "1024"), 2, 1),
-                new HealingStatus(true, "node2 is not serving", 9, List.of("node3")));
-        NodeStatus unknown = NodeStatuses.basic("starting", "0.1.0", null, 4, null, null, null, null, 5L, null);
+                        new TaskStatus("backup", null, 0, null, 400, false, new TaskStatus.Command("7", "10.0.0.7:1"))))
+                .settings(new SettingsStatus(Map.of("conflicts", "lww", "limits.valueBytes", "1024"), 2, 1))
+                .healing(new HealingStatus(true, "node2 is not serving", 9, List.of("node3")))
+                .build();
+        NodeStatus unknown = NodeStatus.builder("starting", 4)
+                .version("0.1.0")
+                .memoryLimitBytes(5L)
+                .build();
         assertThat(StatusCodec.decode(Buffer.buffer(StatusCodec.encode(known)))).isEqualTo(known);
         assertThat(StatusCodec.decode(Buffer.buffer(StatusCodec.encode(unknown))))
                 .isEqualTo(unknown);
@@ -72,7 +73,7 @@ class StatusCodecTest {
     void other_versions_may_say_more_and_less() throws MalformedRecordException {
         Buffer body = Buffer.buffer("{\"moons\":[1],\"state\":\"moving\",\"epoch\":7,\"keys\":\"many\"}");
         assertThat(StatusCodec.decode(body))
-                .isEqualTo(NodeStatuses.basic("moving", null, null, 7, null, null, null, null, null, null));
+                .isEqualTo(NodeStatus.builder("moving", 7).build());
     }
 
     @Test
@@ -98,7 +99,7 @@ class StatusCodecTest {
         String requests = "{\"read\":" + counts + ",\"write\":" + counts + ",\"batch\":" + counts + "}";
         Buffer body = Buffer.buffer("{\"state\":\"up\",\"epoch\":7,\"requests\":" + requests + "}");
         assertThat(StatusCodec.decode(body))
-                .isEqualTo(NodeStatuses.basic("up", null, null, 7, null, null, null, null, null, null));
+                .isEqualTo(NodeStatus.builder("up", 7).build());
     }
 
     @ParameterizedTest

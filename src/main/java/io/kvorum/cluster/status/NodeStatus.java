@@ -66,8 +66,184 @@ public record NodeStatus(
     /** The node is not taking part yet, or does not yet know whether it holds all its key ranges. */
     public static final String STARTING = "starting";
 
+    /** Begins a status with the two components that every node reports. */
+    public static Builder builder(String state, long epoch) {
+        return new Builder(state, epoch);
+    }
+
     /** Whether the node's records are limited by its disk rather than by its memory. */
     public boolean hasRecordsOnDisk() {
         return storage != null && "disk".equals(storage.engine());
+    }
+
+    /** Sets the components by name, because many have the same type. Those that are not set stay null. */
+    public static final class Builder {
+        private final String state;
+        private final long epoch;
+        private String version;
+        private Long level;
+        private Long keys;
+        private Long diskUsedBytes;
+        private Long diskFreeBytes;
+        private Long memoryUsedBytes;
+        private Long memoryLimitBytes;
+        private VotingStatus voting;
+        private String accounts;
+        private ClockStatus clock;
+        private Double copied;
+        private List<String> unreachable;
+        private ServedRequests requests;
+        private StorageStatus storage;
+        private Sickness sickness;
+        private List<QuotaStatus> quotas;
+        private Long staleFiles;
+        private OldFilesStatus oldFiles;
+        private Long heldBackBytes;
+        private List<TaskStatus> tasks;
+        private SettingsStatus settings;
+        private HealingStatus healing;
+
+        private Builder(String state, long epoch) {
+            this.state = state;
+            this.epoch = epoch;
+        }
+
+        public Builder version(String version) {
+            this.version = version;
+            return this;
+        }
+
+        public Builder level(Long level) {
+            this.level = level;
+            return this;
+        }
+
+        public Builder keys(Long keys) {
+            this.keys = keys;
+            return this;
+        }
+
+        public Builder diskUsedBytes(Long diskUsedBytes) {
+            this.diskUsedBytes = diskUsedBytes;
+            return this;
+        }
+
+        public Builder diskFreeBytes(Long diskFreeBytes) {
+            this.diskFreeBytes = diskFreeBytes;
+            return this;
+        }
+
+        public Builder memoryUsedBytes(Long memoryUsedBytes) {
+            this.memoryUsedBytes = memoryUsedBytes;
+            return this;
+        }
+
+        public Builder memoryLimitBytes(Long memoryLimitBytes) {
+            this.memoryLimitBytes = memoryLimitBytes;
+            return this;
+        }
+
+        public Builder voting(VotingStatus voting) {
+            this.voting = voting;
+            return this;
+        }
+
+        public Builder accounts(String accounts) {
+            this.accounts = accounts;
+            return this;
+        }
+
+        public Builder clock(ClockStatus clock) {
+            this.clock = clock;
+            return this;
+        }
+
+        public Builder copied(Double copied) {
+            this.copied = copied;
+            return this;
+        }
+
+        public Builder unreachable(List<String> unreachable) {
+            this.unreachable = unreachable;
+            return this;
+        }
+
+        public Builder requests(ServedRequests requests) {
+            this.requests = requests;
+            return this;
+        }
+
+        public Builder storage(StorageStatus storage) {
+            this.storage = storage;
+            return this;
+        }
+
+        public Builder sickness(Sickness sickness) {
+            this.sickness = sickness;
+            return this;
+        }
+
+        public Builder quotas(List<QuotaStatus> quotas) {
+            this.quotas = quotas;
+            return this;
+        }
+
+        public Builder staleFiles(Long staleFiles) {
+            this.staleFiles = staleFiles;
+            return this;
+        }
+
+        public Builder oldFiles(OldFilesStatus oldFiles) {
+            this.oldFiles = oldFiles;
+            return this;
+        }
+
+        public Builder heldBackBytes(Long heldBackBytes) {
+            this.heldBackBytes = heldBackBytes;
+            return this;
+        }
+
+        public Builder tasks(List<TaskStatus> tasks) {
+            this.tasks = tasks;
+            return this;
+        }
+
+        public Builder settings(SettingsStatus settings) {
+            this.settings = settings;
+            return this;
+        }
+
+        public Builder healing(HealingStatus healing) {
+            this.healing = healing;
+            return this;
+        }
+
+        public NodeStatus build() {
+            return new NodeStatus(
+                    state,
+                    version,
+                    level,
+                    epoch,
+                    keys,
+                    diskUsedBytes,
+                    diskFreeBytes,
+                    memoryUsedBytes,
+                    memoryLimitBytes,
+                    voting,
+                    accounts,
+                    clock,
+                    copied,
+                    unreachable,
+                    requests,
+                    storage,
+                    sickness,
+                    quotas,
+                    staleFiles,
+                    oldFiles,
+                    heldBackBytes,
+                    tasks,
+                    settings,
+                    healing);
+        }
     }
 }

@@ -103,34 +103,33 @@ public final class StatusService {
 
     private NodeStatus own() {
         ClusterView seen = views.current();
-        return new NodeStatus(
-                state(),
-                version,
-                figure("kvorum.cluster.level"),
-                seen.topology().epoch(),
-                figure("kvorum.keys"),
-                figure("kvorum.disk.used.bytes"),
-                figure("kvorum.disk.free.bytes"),
-                figure("kvorum.record.memory.bytes"),
-                figure("kvorum.record.memory.limit.bytes"),
-                voters.status(),
-                accounts.get(),
-                clock.status(),
-                moves.copied(),
-                nodes(seen)
+        return NodeStatus.builder(state(), seen.topology().epoch())
+                .version(version)
+                .level(figure("kvorum.cluster.level"))
+                .keys(figure("kvorum.keys"))
+                .diskUsedBytes(figure("kvorum.disk.used.bytes"))
+                .diskFreeBytes(figure("kvorum.disk.free.bytes"))
+                .memoryUsedBytes(figure("kvorum.record.memory.bytes"))
+                .memoryLimitBytes(figure("kvorum.record.memory.limit.bytes"))
+                .voting(voters.status())
+                .accounts(accounts.get())
+                .clock(clock.status())
+                .copied(moves.copied())
+                .unreachable(nodes(seen)
                         .filter(node -> !node.reachable())
                         .map(node -> node.member().id())
-                        .toList(),
-                RequestTotals.of(registry),
-                storage(),
-                health.diagnosis().confirmed(),
-                quotas.get().usage().stream().map(StatusService::quota).toList(),
-                figure("kvorum.files.stale"),
-                oldFiles.get(),
-                figure("kvorum.purge.held.back.bytes"),
-                tasks.statuses(),
-                settings(seen.layout().spec()),
-                healing.get());
+                        .toList())
+                .requests(RequestTotals.of(registry))
+                .storage(storage())
+                .sickness(health.diagnosis().confirmed())
+                .quotas(quotas.get().usage().stream().map(StatusService::quota).toList())
+                .staleFiles(figure("kvorum.files.stale"))
+                .oldFiles(oldFiles.get())
+                .heldBackBytes(figure("kvorum.purge.held.back.bytes"))
+                .tasks(tasks.statuses())
+                .settings(settings(seen.layout().spec()))
+                .healing(healing.get())
+                .build();
     }
 
     private SettingsStatus settings(QuorumSpec quorum) {

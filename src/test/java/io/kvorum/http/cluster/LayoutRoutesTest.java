@@ -9,7 +9,6 @@ import io.kvorum.http.ApiFixture;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.moves.LayoutRequest;
 import io.kvorum.replication.moves.MovePlan;
-import io.kvorum.testing.NodeStatuses;
 import io.kvorum.testing.RawHttp;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -38,7 +37,15 @@ class LayoutRoutesTest {
     void answer() {
         api.asked.clear();
         Layout layout = api.view().layout();
-        NodeStatus full = NodeStatuses.basic("up", "1", 1L, 1, 0L, 0L, 1000L, 70L, 100L, null);
+        NodeStatus full = NodeStatus.builder("up", 1)
+                .version("1")
+                .level(1L)
+                .keys(0L)
+                .diskUsedBytes(0L)
+                .diskFreeBytes(1000L)
+                .memoryUsedBytes(70L)
+                .memoryLimitBytes(100L)
+                .build();
         MovePlan plan = new MovePlan(layout, layout, List.of(new MovePlan.NodePlan("node1", 0.6, 1, 0.4, 40, full)));
         api.coordinateWith(message -> Future.succeededFuture(message instanceof SetLayout ? plan : api.view()));
     }

@@ -46,8 +46,9 @@ class HealingRuleTest {
     }
 
     private static NodeStatus basic(String state, long epoch, String voting) {
-        return NodeStatuses.basic(
-                state, null, null, epoch, null, null, null, null, null, new VotingStatus("1", voting, null));
+        return NodeStatus.builder(state, epoch)
+                .voting(new VotingStatus("1", voting, null))
+                .build();
     }
 
     private static NodeStatus intact(NodeStatus basic) {

@@ -9,7 +9,6 @@ import io.kvorum.cluster.Applicant.StorageCapacity;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.status.NodeStatus;
 import io.kvorum.replication.members.Membership;
-import io.kvorum.testing.NodeStatuses;
 import io.kvorum.testing.Rings;
 import io.vertx.core.Future;
 import org.junit.jupiter.api.Test;
@@ -71,8 +70,10 @@ class CapacityTest implements MovePorts {
     public Future<NodeStatus> status(Member node) {
         long used = Math.round(membership.ring().rangesOf(node.id()).share() * 100 * MIB);
         return reachable(node.id())
-                ? Future.succeededFuture(
-                        NodeStatuses.basic(NodeStatus.UP, null, null, 1, null, null, null, used, limitBytes, null))
+                ? Future.succeededFuture(NodeStatus.builder(NodeStatus.UP, 1)
+                        .memoryUsedBytes(used)
+                        .memoryLimitBytes(limitBytes)
+                        .build())
                 : Future.failedFuture("down");
     }
 

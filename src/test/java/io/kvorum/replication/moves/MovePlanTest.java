@@ -13,7 +13,6 @@ import io.kvorum.cluster.status.VotingStatus;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Layout;
 import io.kvorum.ring.RingMembers;
-import io.kvorum.testing.NodeStatuses;
 import io.kvorum.testing.Rings;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -23,8 +22,11 @@ class MovePlanTest {
     private static final long MIB = 1 << 20;
 
     private static NodeStatus status(long usedMib, long limitMib, long freeMib) {
-        return NodeStatuses.basic(
-                NodeStatus.UP, null, null, 1, null, null, freeMib * MIB, usedMib * MIB, limitMib * MIB, null);
+        return NodeStatus.builder(NodeStatus.UP, 1)
+                .diskFreeBytes(freeMib * MIB)
+                .memoryUsedBytes(usedMib * MIB)
+                .memoryLimitBytes(limitMib * MIB)
+                .build();
     }
 
     /** One node with 100 MiB becomes three. It is over its limit, which is no matter, for it gains nothing. */
@@ -56,8 +58,9 @@ class MovePlanTest {
     }
 
     private static NodeStatus voting(String state) {
-        return NodeStatuses.basic(
-                NodeStatus.UP, null, null, 1, null, null, null, null, null, new VotingStatus(null, state, null));
+        return NodeStatus.builder(NodeStatus.UP, 1)
+                .voting(new VotingStatus(null, state, null))
+                .build();
     }
 
     @Test
@@ -71,31 +74,11 @@ class MovePlanTest {
 
     private static NodeStatus onDisk(long tableMib, long recordMib, long freeMib) {
         StorageStatus storage = new StorageStatus("disk", 30 * MIB, tableMib * MIB, recordMib * MIB);
-        return new NodeStatus(
-                NodeStatus.UP,
-                null,
-                null,
-                1,
-                null,
-                999 * MIB,
-                freeMib * MIB,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                storage,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null);
+        return NodeStatus.builder(NodeStatus.UP, 1)
+                .diskUsedBytes(999 * MIB)
+                .diskFreeBytes(freeMib * MIB)
+                .storage(storage)
+                .build();
     }
 
     @Test

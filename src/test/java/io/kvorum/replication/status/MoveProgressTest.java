@@ -16,9 +16,7 @@ class MoveProgressTest {
     private static final Layout THREE = Layouts.of(3, "a1 b1 c1", false);
 
     private static NodeStatus copied(Double share) {
-        return new NodeStatus(
-                "up", null, null, 1, null, null, null, null, null, null, null, null, share, null, null, null, null,
-                null, null, null, null, null, null, null);
+        return NodeStatus.builder("up", 1).copied(share).build();
     }
 
     @Test

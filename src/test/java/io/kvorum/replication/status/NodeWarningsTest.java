@@ -17,31 +17,11 @@ class NodeWarningsTest {
     }
 
     private static NodeStatus status(List<QuotaStatus> quotas, Long staleFiles, OldFilesStatus oldFiles) {
-        return new NodeStatus(
-                "up",
-                null,
-                null,
-                1,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                quotas,
-                staleFiles,
-                oldFiles,
-                null,
-                null,
-                null,
-                null);
+        return NodeStatus.builder("up", 1)
+                .quotas(quotas)
+                .staleFiles(staleFiles)
+                .oldFiles(oldFiles)
+                .build();
     }
 
     private static NodeStatus with(QuotaStatus... quotas) {
@@ -116,31 +96,10 @@ class NodeWarningsTest {
     }
 
     private static NodeStatus holdingBack(long bytes, String... unreachable) {
-        return new NodeStatus(
-                "up",
-                null,
-                null,
-                1,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                List.of(unreachable),
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                bytes,
-                null,
-                null,
-                null);
+        return NodeStatus.builder("up", 1)
+                .unreachable(List.of(unreachable))
+                .heldBackBytes(bytes)
+                .build();
     }
 
     @Test

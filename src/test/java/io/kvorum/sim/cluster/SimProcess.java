@@ -239,17 +239,12 @@ public final class SimProcess {
     private Future<NodeStatus> status() {
         return ports.bus()
                 .ask(new StorageMessages.GetStats(), REQUEST_GRACE_MILLIS)
-                .map(stats -> NodeStatuses.basic(
-                        isReceiving() ? NodeStatus.RECEIVING : NodeStatus.UP,
-                        null,
-                        null,
-                        topology().epoch(),
-                        (long) stats.keys(),
-                        null,
-                        null,
-                        null,
-                        null,
-                        voting()))
+                .map(stats -> NodeStatus.builder(
+                                isReceiving() ? NodeStatus.RECEIVING : NodeStatus.UP,
+                                topology().epoch())
+                        .keys((long) stats.keys())
+                        .voting(voting())
+                        .build())
                 .map(basic -> healing == null
                         ? basic
                         : NodeStatuses.withHealing(
