@@ -25,14 +25,12 @@ public final class CassandraStore implements Store {
     private static final String INSERT = "INSERT INTO compare.kv (key, value) VALUES (?, ?)";
 
     private final CqlSession session;
-    private final PreparedStatement get;
     private final PreparedStatement put;
     private final PreparedStatement create;
 
     private CassandraStore(CqlSession session) {
         this.session = session;
         // The driver repeats a statement at another node only if it is marked as idempotent.
-        this.get = session.prepare(SimpleStatement.newInstance(SELECT).setIdempotent(true));
         this.put = session.prepare(SimpleStatement.newInstance(INSERT).setIdempotent(true));
         this.create = session.prepare(INSERT + " IF NOT EXISTS");
     }
@@ -96,8 +94,6 @@ public final class CassandraStore implements Store {
     @Override
     public CompletionStage<?> call(Op op, String key, String value) {
         return switch (op) {
-            case GET -> session.executeAsync(get.bind(key))
-                    .thenAccept(rows -> Store.require(rows.one() != null, "the key does not exist"));
             case PUT -> session.executeAsync(put.bind(key, value));
             case CREATE -> session.executeAsync(create.bind(key, value))
                     .thenAccept(rows -> Store.require(rows.wasApplied(), "the key exists"));

@@ -4,7 +4,6 @@ import (
 	"context"
 	"math/rand/v2"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -19,10 +18,6 @@ type load struct {
 	space
 	clients, keys, puts int
 	seed                uint64
-	// Keys created so far; nil unless the clients create keys.
-	created *atomic.Int64
-	// Whether all clients count in one key.
-	add bool
 }
 
 // What one client saw.
@@ -72,19 +67,13 @@ func (l load) ask(ctx context.Context, store member, random *rand.Rand) tally {
 		seen.sent++
 		var err error
 		began := time.Now()
-		switch {
-		case l.created != nil:
-			err = store.create(ctx, l.key(int(l.created.Add(1))), l.value)
-		case l.add:
-			err = store.add(ctx, l.key(0))
-		case put:
+		if put {
 			err = store.put(ctx, key, l.value)
-		default:
+		} else {
 			err = store.get(ctx, key)
 		}
 		took := time.Since(began)
-		// A loop of transactions is unfair, so a single add may take any time.
-		if took > patience && !l.add {
+		if took > patience {
 			seen.late++
 		}
 		switch {

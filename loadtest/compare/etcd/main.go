@@ -1,6 +1,6 @@
 // Load for etcd over gRPC, as wrk is for HTTP: so many clients, each of which has one request under way.
 //
-//	etcd-load -address HOST:PORT -clients N -connections N -bytes N -prefix TEXT -keys N -puts 0..100 -seed N -seconds N [-create | -add]
+//	etcd-load -address HOST:PORT -clients N -connections N -bytes N -prefix TEXT -keys N -puts 0..100 -seed N -seconds N
 //	etcd-load -address HOST:PORT -clients N -connections N -bytes N -prefix TEXT -from N -to N
 //
 // The first asks for random keys, and prints the line of JSON that wrk/requests.lua
@@ -15,7 +15,6 @@ import (
 	"os"
 	"runtime/debug"
 	"strings"
-	"sync/atomic"
 	"time"
 )
 
@@ -30,8 +29,6 @@ func main() {
 	bytes := flag.Int("bytes", 100, "of each value")
 	keys := flag.Int("keys", 1, "how many there are")
 	puts := flag.Int("puts", 0, "percentage of PUTs among the requests")
-	create := flag.Bool("create", false, "transactions that each put a new key if it is absent")
-	add := flag.Bool("add", false, "loops of transactions that each add one to the same key")
 	seed := flag.Uint64("seed", 1, "of the order of the keys")
 	seconds := flag.Int("seconds", 10, "how long to ask")
 	from := flag.Int("from", 1, "the first key to put once")
@@ -50,10 +47,7 @@ func main() {
 		fmt.Printf("filled %d refused %d\n", *to-*from+1, refused)
 		return
 	}
-	asked := load{space: stored, clients: *clients, keys: *keys, puts: *puts, seed: *seed, add: *add}
-	if *create {
-		asked.created = new(atomic.Int64)
-	}
+	asked := load{space: stored, clients: *clients, keys: *keys, puts: *puts, seed: *seed}
 	if err := json.NewEncoder(os.Stdout).Encode(asked.run(members, time.Duration(*seconds)*time.Second)); err != nil {
 		log.Fatal(err)
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
 	"sync"
 	"sync/atomic"
 
@@ -14,7 +13,6 @@ import (
 )
 
 var errMissing = errors.New("the key does not exist")
-var errPresent = errors.New("the key exists")
 
 // The keys that are asked for, and what each holds.
 type space struct {
@@ -47,41 +45,6 @@ func connect(address string, connections int) ([]member, error) {
 
 func (m member) put(ctx context.Context, key, value []byte) error {
 	_, err := m.kv.Put(ctx, &etcdserverpb.PutRequest{Key: key, Value: value})
-	return err
-}
-
-// Puts the key if it is absent.
-func (m member) create(ctx context.Context, key, value []byte) error {
-	absent := &etcdserverpb.Compare{Key: key, Target: etcdserverpb.Compare_CREATE, TargetUnion: &etcdserverpb.Compare_CreateRevision{}}
-	put := &etcdserverpb.RequestOp{Request: &etcdserverpb.RequestOp_RequestPut{RequestPut: &etcdserverpb.PutRequest{Key: key, Value: value}}}
-	answer, err := m.kv.Txn(ctx, &etcdserverpb.TxnRequest{Compare: []*etcdserverpb.Compare{absent}, Success: []*etcdserverpb.RequestOp{put}})
-	if err == nil && !answer.Succeeded {
-		return errPresent
-	}
-	return err
-}
-
-// Adds one to the number in the key. etcd has no such operation, so a transaction is tried until nobody has written in between.
-func (m member) add(ctx context.Context, key []byte) error {
-	get := &etcdserverpb.RequestOp{Request: &etcdserverpb.RequestOp_RequestRange{RequestRange: &etcdserverpb.RangeRequest{Key: key}}}
-	found, err := m.kv.Range(ctx, get.GetRequestRange())
-	for err == nil {
-		number, revision := 0, int64(0)
-		if len(found.Kvs) > 0 {
-			revision = found.Kvs[0].ModRevision
-			if number, err = strconv.Atoi(string(found.Kvs[0].Value)); err != nil {
-				break
-			}
-		}
-		unchanged := &etcdserverpb.Compare{Key: key, Target: etcdserverpb.Compare_MOD, TargetUnion: &etcdserverpb.Compare_ModRevision{ModRevision: revision}}
-		put := &etcdserverpb.RequestOp{Request: &etcdserverpb.RequestOp_RequestPut{RequestPut: &etcdserverpb.PutRequest{Key: key, Value: []byte(strconv.Itoa(number + 1))}}}
-		var answer *etcdserverpb.TxnResponse
-		answer, err = m.kv.Txn(ctx, &etcdserverpb.TxnRequest{Compare: []*etcdserverpb.Compare{unchanged}, Success: []*etcdserverpb.RequestOp{put}, Failure: []*etcdserverpb.RequestOp{get}})
-		if err != nil || answer.Succeeded {
-			break
-		}
-		found = answer.Responses[0].GetResponseRange()
-	}
 	return err
 }
 

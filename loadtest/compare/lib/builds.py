@@ -23,9 +23,9 @@ from subjects import Kvorum1, Kvorum3
 
 CONNECTIONS = 64
 OPS = ("PUT", "GET")
-DEFAULTS = {"ops": list(OPS)}
 # Where a conditional write runs depends on the node that gets it, so every node gets these.
 AT_EVERY_NODE = ("CREATE", "ADD_TO_ONE")
+ALL_OPS = (*OPS, *AT_EVERY_NODE)
 # A snapshot would fall into the round of one build and not of the other.
 SETTINGS = ["snapshot.intervalSeconds=86400"]
 # The JVMs have settled when their compilers take less than this share of their time.

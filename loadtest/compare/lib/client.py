@@ -18,6 +18,14 @@ CLIENT_MODULE = Path("src/modules/client/src/main/java")
 CLIENT_SOURCES = Path(__file__).resolve().parents[3] / CLIENT_MODULE
 
 
+def client_of(store: Any) -> tuple[Path, Path]:
+    """The jar and the sources of a store's client. A baseline that lies in the target folder of its checkout brings its own."""
+    if store.jar and (sources := store.jar.parent.parent / CLIENT_MODULE).is_dir():
+        progress(f"{store.name}: with the client in {sources}")
+        return store.jar, sources
+    return store.options.jar, CLIENT_SOURCES
+
+
 def compile_client(jar: Path, classes: Path, sources: Path = CLIENT_SOURCES) -> Path:
     """Against the jar that is measured, which has all that the client needs."""
     progress("compiling the Java client")

@@ -12,15 +12,12 @@ from machine import Failure, run_client
 WRK = Path(__file__).resolve().parent.parent / "wrk"
 # A request that takes longer counts as failed.
 TIMEOUT_SECONDS = 10
-PUTS = {"PUT": 100, "GET": 0, "90/10": 10, "LIST": 0, "EXPIRE": 100, "BATCH": 100, "CREATE": 100, "CREATE_EXPIRING": 100, "ADD_TO_ONE": 100}
-# Keys of a page, writes of a batch, and how long values last that expire.
+PUTS = {"PUT": 100, "GET": 0, "90/10": 10, "LIST": 0, "BATCH": 100, "CREATE": 100, "ADD_TO_ONE": 100}
+# Keys of a page, and writes of a batch.
 PAGE_KEYS = 1000
 BATCH_KEYS = 100
-TTL_SECONDS = 60
-WRK_ARGUMENTS = {"LIST": [f"page={PAGE_KEYS}"], "EXPIRE": [f"query=?ttl={TTL_SECONDS}s"], "BATCH": [f"batch={BATCH_KEYS}"], "CREATE": ["create=1"]}
-WRK_ARGUMENTS["CREATE_EXPIRING"] = WRK_ARGUMENTS["CREATE"] + WRK_ARGUMENTS["EXPIRE"]
+WRK_ARGUMENTS = {"LIST": [f"page={PAGE_KEYS}"], "BATCH": [f"batch={BATCH_KEYS}"], "CREATE": ["create=1"]}
 WRK_ARGUMENTS["ADD_TO_ONE"] = ["add=1"]
-ETCD_FLAGS = {"CREATE": ["-create"], "ADD_TO_ONE": ["-add"]}
 # Each run that creates keys needs names that no other had.
 RUNS = itertools.count()
 # More than any run creates.
@@ -31,7 +28,7 @@ ETCD_CONNECTIONS = 2
 
 @dataclasses.dataclass(frozen=True)
 class Load:
-    """What clients do: GETs, PUTs or nine to one, pages of a list, PUTs of values that expire or batches of PUTs, on random keys, each connection as fast as it is answered, or together
+    """What clients do: GETs, PUTs or nine to one, pages of a list or batches of PUTs, on random keys, each connection as fast as it is answered, or together
     so many a second."""
 
     op: str
@@ -85,7 +82,6 @@ def etcd_command(subject, clients, value_bytes, prefix):
 def etcd_load(subject, load, seconds, seed):
     command = etcd_command(subject, load.connections, load.value_bytes, load.prefix)
     command += ["-keys", load.keys, "-puts", PUTS[load.op], "-seed", seed, "-seconds", seconds]
-    command += ETCD_FLAGS.get(load.op, [])
     return wrk_result(run_client(command, seconds + 60), load)
 
 

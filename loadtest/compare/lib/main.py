@@ -14,28 +14,19 @@ import types
 from pathlib import Path
 
 import builds
-import cores
 import disk
 import engines
-import first_calls
 import first_minute
 import growth
-import heap
-import idempotency
 import members
 import memory
 import network
 import operations
-import own_clients
 import security
-import sessions
 import slow_fsync
 import stall
-import start
-import startup
 import throughput
 import turns
-import vertx_client
 import ycsb
 import ycsb_rows
 from machine import Failure, Stage, describe, fdatasync_millis, percentile
@@ -49,34 +40,21 @@ MODES = {
     "stall": stall,
     "growth": growth,
     "turns": turns,
-    "own-clients": own_clients,
-    "vertx-client": vertx_client,
-    "start": start,
-    "first-calls": first_calls,
     "first-minute": first_minute,
-    "startup": startup,
-    "cores": cores,
-    "sessions": sessions,
-    "idempotency": idempotency,
     "builds": builds,
     "members": members,
-    "heap": heap,
     "memory": memory,
     "disk": disk,
     "operations": operations,
     "engines": engines,
     "security": security,
 }
-SUBJECTS = list(dict.fromkeys([*ALL, *(kind.name for kind in (*stall.SUBJECTS, *own_clients.SUBJECTS))]))
+SUBJECTS = list(dict.fromkeys([*ALL, *(kind.name for kind in (*stall.SUBJECTS, *ycsb.SUBJECTS))]))
 MODE_DEFAULTS = {
-    "builds": builds.DEFAULTS,
-    "members": builds.DEFAULTS,
     "operations": operations.DEFAULTS,
-    "start": start.DEFAULTS,
-    "first-calls": first_calls.DEFAULTS,
     "first-minute": first_minute.DEFAULTS,
 }
-BASELINE_MODES = ("builds", "members", "start", "first-minute", "startup", "vertx-client", "heap", "own-clients", "ycsb", "operations")
+BASELINE_MODES = ("builds", "members", "first-minute", "ycsb", "operations")
 QUICK = {
     "starts": 1,
     "settle": 1,
@@ -84,7 +62,6 @@ QUICK = {
     "warmup": 1,
     "rounds": 1,
     "growth_keys": [20_000, 100_000],
-    "minutes": 1,
     "data_mib": 50,
 }
 
@@ -98,7 +75,7 @@ def names(text, known=SUBJECTS):
 
 
 def ops(text: str) -> list[str]:
-    return list(dict.fromkeys(names(text, own_clients.OPS)))
+    return list(dict.fromkeys(names(text, builds.ALL_OPS)))
 
 
 def check_rows(root, options):
@@ -158,31 +135,28 @@ def parser():
     add = root.add_argument
     add("mode", nargs="?", choices=[*MODES, "all"], default="compare", help="what to measure (default: compare)")
     add("--quick", action="store_true", help="a few seconds a cell: shows that all works, not how fast it is")
-    add("--subjects", type=names, metavar="A,B", help="what compare, ycsb, own-clients, stall, start, first-minute, cores and operations measure (default: all they can; ycsb: kvorum-3,etcd-3; operations: kvorum-disk-3)")
+    add("--subjects", type=names, metavar="A,B", help="what compare, ycsb, stall, first-minute and operations measure (default: all they can; ycsb: kvorum-3,etcd-3; operations: kvorum-disk-3)")
     add("--connections", type=positives, metavar="N,N", help="of compare and turns (default: 1,64,256)")
     add("--seconds", type=positive, metavar="N", help="of one round of a cell (default: 10; ycsb: 3)")
     add("--settle", type=positive, metavar="N", help="seconds of PUT, then of GET, before what is measured, three times as many with three nodes; ycsb: the longest warm-up of a row (default: 30)")
     add("--warmup", type=positive, metavar="N", help="seconds before the rounds of a cell (default: 3; ycsb: 1)")
     add("--rounds", type=positive, metavar="N", help="of a cell; the median speaks for it (default: 3)")
-    add("--starts", type=positive, metavar="N", help="of turns, builds, start, first-calls, startup and security: no JVM compiles as the one before (default: 1; start: 3; first-calls: 10)")
-    add("--busy-loops", type=int, choices=range(65), metavar="N", help="of first-calls: processes that only take processor time (default: 2)")
+    add("--starts", type=positive, metavar="N", help="of turns, builds and security: no JVM compiles as the one before (default: 1)")
     add("--keys", type=positive, metavar="N", help="how many there are (default: 100000; ycsb: 10000)")
     add("--value-bytes", type=positive, metavar="N", help="of each value (default: 100)")
     add("--growth-keys", type=positives, metavar="N,N", help="the sizes of the node in growth (default: 1000000,5000000)")
-    add("--minutes", type=positive, metavar="N", help="of sessions and idempotency (default: 12)")
     add("--memory-mib", type=positive, metavar="N", help="the limit of a node in memory, disk, operations and engines (default: 1024)")
     add("--data-mib", type=positive, metavar="N", help="of the values in disk (default: 10240) and operations (default: 1024)")
     add("--application", action="store_true", help="of operations: counts the failed calls of a light application beside them")
     add("--keep", type=Path, metavar="DIR", help="of operations: keeps the loaded data directories there, and starts later runs from them")
-    add("--loops", type=positives, metavar="N,N", help="event loops of the nodes that cores compares (default: 1,3)")
-    add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum, for builds, members, startup, vertx-client and heap (default: the same jar), and start, first-minute, own-clients, ycsb and operations")
-    add("--ops", type=ops, metavar="A,B", help=f"of own-clients (default: {','.join(own_clients.OPS)}) and of builds and members (default: PUT,GET)")
+    add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum, for builds and members (default: the same jar), and first-minute, ycsb and operations")
+    add("--ops", type=ops, metavar="A,B", help=f"of builds and members: any of {','.join(builds.ALL_OPS)} (default: PUT,GET)")
     add("--only", type=lambda text: text.split(","), metavar="A,B", help="rows of ycsb or operations, in which * matches any text (default: all)")
     add("--round-trip-ms", type=positive, metavar="N", help="delays all packets, also those of clients, as between zones; needs root (default: plain loopback)")
     add("--fsync-ms", type=positive, metavar="N", help="adds this to every fsync, as on a cloud volume, and refuses io_uring; needs root (default: the disk as it is)")
     add("--profile", action="store_true", help="of ycsb: flight recordings of node1 and of the client for each row, in DIR/profiles of --out")
     add("--node-flags", type=shlex.split, metavar="TEXT", help="of ycsb and first-minute: further JVM flags of Kvorum's nodes, but not of a baseline's")
-    add("--java-opts", type=shlex.split, metavar="TEXT", help="of each JVM (default: -Xmx1g; ycsb: -Xmx2g; growth: -Xmx4g; memory, start and first-calls: none)")
+    add("--java-opts", type=shlex.split, metavar="TEXT", help="of each JVM (default: -Xmx1g; ycsb: -Xmx2g; growth: -Xmx4g; memory: none)")
     add("--out", type=Path, metavar="DIR", help="for the results (default: target/compare)")
     add("--data", type=Path, metavar="DIR", help="for the stores' files, which are removed (default: DIR of --out)")
     # What the shell script found or built.
@@ -204,16 +178,13 @@ DEFAULTS = {
     "warmup": 3,
     "rounds": 3,
     "starts": 1,
-    "busy_loops": 2,
     "keys": 100_000,
     "value_bytes": 100,
     "growth_keys": [1_000_000, 5_000_000],
-    "minutes": 12,
     "memory_mib": 1024,
     "data_mib": 10_240,
-    "loops": [1, 3],
     "baseline": None,
-    "ops": list(own_clients.OPS),
+    "ops": list(builds.OPS),
     "only": ["*"],
     "round_trip_ms": None,
     "fsync_ms": None,
@@ -261,11 +232,11 @@ def options_of(arguments):
     check_operations(root, options)
     if options.mode == "turns" and not {kind.name for kind in turns.PAIR} <= set(options.subjects):
         root.error("turns measures kvorum-1 beside redis: name both among the --subjects, or compare with etcd by ycsb")
-    kinds = {"compare": ALL.values(), "stall": stall.SUBJECTS, "own-clients": own_clients.SUBJECTS, "ycsb": ycsb.SUBJECTS, "first-minute": ycsb.SUBJECTS}.get(options.mode, ())
+    kinds = {"compare": ALL.values(), "stall": stall.SUBJECTS, "ycsb": ycsb.SUBJECTS, "first-minute": ycsb.SUBJECTS}.get(options.mode, ())
     measurable = [kind.name for kind in kinds]
     if measurable and not set(measurable) & set(options.subjects):
         root.error(f"{options.mode} measures {', '.join(measurable)}: name one of them among the --subjects")
-    if options.mode in ("security", "cores", "start") and not {"kvorum-1", "kvorum-3"} & set(options.subjects):
+    if options.mode == "security" and not {"kvorum-1", "kvorum-3"} & set(options.subjects):
         root.error(f"{options.mode} measures Kvorum: name kvorum-1 or kvorum-3 among the --subjects")
     return options
 
@@ -273,11 +244,11 @@ def options_of(arguments):
 def needs(options):
     """What the shell script has to build besides Kvorum."""
     chosen = any(name.startswith("etcd") for name in options.subjects)
-    asked = chosen and options.mode in ("compare", "ycsb", "first-minute", "stall", "own-clients")
+    asked = chosen and options.mode in ("compare", "ycsb", "first-minute", "stall")
     etcd = ["etcd"] if asked or options.mode == "all" else []
     libraries = ["ycsb"] if options.mode in ("ycsb", "first-minute", "all") else []
-    archive = [] if options.mode in ("operations", "start", "first-calls") else ["archive"]
-    return archive + etcd + libraries + (["cassandra"] if "cassandra-3" in options.subjects and options.mode in ("stall", "own-clients", "operations", "all") else [])
+    archive = [] if options.mode == "operations" else ["archive"]
+    return archive + etcd + libraries + (["cassandra"] if "cassandra-3" in options.subjects and options.mode in ("stall", "operations", "all") else [])
 
 
 class Context:

@@ -6,14 +6,15 @@ hour, and then measure how they drive each other out of the processor's caches.
 
 import contextlib
 import functools
+from collections.abc import Iterator
 from typing import Any
 
 import builds
+from client import client_of, compile_client, java_client
 from fill import fill
 from generators import timed
 from machine import Failure, Server, free_ports
 from measure import load_of
-from own_clients import by_own_client
 from report import progress
 from settling import compilers_first, processes_of, until_compilers_rest
 from subjects import Kvorum3, java
@@ -60,6 +61,15 @@ def run(context: Any) -> None:
                 progress(f"round {number + 1}, {cell['op']}: " + ", ".join(f"{us:.1f} µs" for us in cell["cpu_us"][-1]))
             context.save({"jars": [str(jar) for jar in jars], "cells": cells})
     builds.show(cells, jars)
+
+
+@contextlib.contextmanager
+def by_own_client(cluster: Any) -> Iterator[Any]:
+    jar, sources = client_of(cluster)
+    classes = compile_client(jar, cluster.stage.directory(f"{cluster.prefix}client"), sources)
+    with java_client(cluster, cluster.nodes, classes, jar) as subject:
+        subject.name = cluster.name
+        yield subject
 
 
 def settle(subject: Any, options: Any) -> None:

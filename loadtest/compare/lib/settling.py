@@ -8,12 +8,17 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 import builds
+from machine import Window
 from measure import load_of, warm
 from report import progress
 
 CALLS = 64
 # Code that runs once for each batch becomes hot late, so one quiet slice is often followed by busy ones.
 QUIET_SLICES = 5
+# Servers are idle when together they take less than this share of a core. Those that never are get no more than some seconds.
+IDLE_CPU = 0.15
+IDLE_PROBE_SECONDS = 0.5
+MOST_IDLE_PROBES = 10
 
 
 def processes_of(subject: Any) -> Any:
@@ -42,6 +47,15 @@ def settle(subject: Any, ops: tuple[str, ...], options: Any) -> None:
 
     with compilers_first(processes) if subject.load != "etcd" else contextlib.nullcontext():
         until_compilers_rest(subject.name, processes, send_all, options.settle * subject.nodes * len(ops))
+
+
+def await_idle(servers: list[Any]) -> None:
+    """What a store has put off, such as a compaction or a snapshot, is done in nobody's turn."""
+    for _ in range(MOST_IDLE_PROBES):
+        window = Window(servers)
+        time.sleep(IDLE_PROBE_SECONDS)
+        if window.close()["cpu"] < IDLE_CPU:
+            return
 
 
 def until_compilers_rest(name: str, processes: Any, load: Callable[[], None], most_seconds: float) -> None:

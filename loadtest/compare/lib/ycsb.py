@@ -3,16 +3,26 @@
 import contextlib
 import functools
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 
 from machine import Failure
-from own_clients import KvorumDisk3, await_idle, baseline
 from report import progress
-from settling import compilers_first, until_compilers_rest
+from settling import await_idle, compilers_first, until_compilers_rest
 from subjects import Etcd3, Kvorum3
 from ycsb_clients import Loaded, compiled, loaded
 from ycsb_rows import Row, matching
 from ycsb_tables import show_all, show_row
+
+
+class KvorumDisk3(Kvorum3):
+    name = "kvorum-disk-3"
+    title = "Kvorum on disk, 3 nodes"
+    prefix = "disk-"
+
+    def command(self, index: int) -> list[Any]:
+        return [*super().command(index), "--set", "storage.engine=disk"]
+
 
 SUBJECTS = (Kvorum3, KvorumDisk3, Etcd3)
 # There are many rows, so their rounds are shorter than those of other modes.
@@ -25,6 +35,10 @@ QUICK_FLAGS = ["-XX:TieredStopAtLevel=1"]
 PROFILE_FLAGS = ["-XX:+UnlockDiagnosticVMOptions", "-XX:+DebugNonSafepoints"]
 # The first row also compiles what all rows share, so it may settle this many times as long.
 FIRST_ROW_SETTLES = 6
+
+
+def baseline(number: int, jar: Path) -> type[Kvorum3]:
+    return type("Baseline", (Kvorum3,), {"name": f"baseline-{number}", "prefix": f"baseline{number}-", "jar": jar})
 
 
 def run(context: Any) -> None:

@@ -7,10 +7,9 @@ from pathlib import Path
 from typing import Any
 
 import builds
-from client import JAVA, running
+from client import JAVA, running, client_of
 from generators import answer_of, tell
 from machine import Window, run_client
-from own_clients import client_of
 from report import progress
 from settling import compiling
 from subjects import Etcd
