@@ -35,6 +35,8 @@
     <!-- Most tests end before it pays to compile their code well, and none waits for a collection: a third less processor time.
          Planted bugs load the program a hundred times, and such a JVM has only 48 MB for compiled code unless told otherwise. -->
     <test.jvm>-Xms1g -Xmx1g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m --enable-native-access=ALL-UNNAMED</test.jvm>
+    <!-- The profile `coverage` sets this during the build. -->
+    <coverage.agent/>
     <!-- The tests choose the collectors of their JVMs, and a JVM does not start if one of these variables names another. -->
     <surefire.excludedEnvironmentVariables>JAVA_TOOL_OPTIONS,JDK_JAVA_OPTIONS,_JAVA_OPTIONS</surefire.excludedEnvironmentVariables>
     <failsafe.excludedEnvironmentVariables>${surefire.excludedEnvironmentVariables}</failsafe.excludedEnvironmentVariables>
@@ -113,7 +115,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.6</version>
           <configuration>
-            <argLine>${test.jvm}</argLine>
+            <argLine>@{coverage.agent} ${test.jvm}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
           </configuration>
@@ -123,7 +125,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.6</version>
           <configuration>
-            <argLine>${test.jvm}</argLine>
+            <argLine>@{coverage.agent} ${test.jvm}</argLine>
             <forkCount>${it.forks}</forkCount>
             <!-- The same on every file system. -->
             <runOrder>alphabetical</runOrder>
@@ -504,6 +506,39 @@
         </plugins>
       </build>
     </profile>
+    <!-- Line and branch coverage, in each module's target/site/jacoco: `mvn verify -Pcoverage`. -->
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.16</version>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>coverage.agent</propertyName>
+                  <includes>
+                    <include>io.kvorum.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>report</id>
+                <goals>
+                  <goal>report</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <id>release</id>
       <properties>
@@ -571,7 +606,7 @@
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-surefire-plugin</artifactId>
               <configuration>
-                <argLine>${proof.jvm}</argLine>
+                <argLine>@{coverage.agent} ${proof.jvm}</argLine>
                 <systemPropertyVariables>
                   <kvorum.seed>fresh</kvorum.seed>
                   <sim.minutes>5</sim.minutes>
