@@ -103,8 +103,8 @@ public final class EndpointChoice {
      * context of the outboxes.
      */
     List<Endpoint> inBatches(KvRequest request, Outboxes outboxes) {
-        return routesKeys && suitsAnyReplica(request) && outboxes.expectBatches()
-                ? limited(endpoints.nearestFirst(discovery.routing().preferredInRun(request.key(), runs.next())))
+        return routesKeys && (suitsAnyReplica(request) || runs.followsInsert(request)) && outboxes.expectBatches()
+                ? limited(endpoints.nearestFirst(discovery.routing().preferredInRun(request.key(), runs.next(request))))
                 : byKey(request);
     }
 

@@ -9,6 +9,8 @@ import io.kvorum.client.protocol.KvRequest;
 import io.kvorum.request.Operation;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * Routing that keeps concurrent reads and inserts in one batch. Routed by key, they would form a batch for each node.
@@ -16,7 +18,8 @@ import io.kvorum.request.RequestOptions;
  * the other batches. So a run of consecutive calls prefers one replica, and the next run another.
  *
  * <p>Any replica gives the same guarantees as long as quorums overlap. If they do not, only the key's usual endpoint
- * shows a client its own last write. {@link #next} is confined to one context, and the other methods are thread-safe.
+ * shows a client its own last write. {@link #next} and {@link #followsInsert} are confined to one context, and the other
+ * methods are thread-safe.
  */
 final class ReplicaRuns {
     /**
@@ -27,6 +30,9 @@ final class ReplicaRuns {
 
     private static final RequestOptions LINEARIZABLE =
             KvRequest.get("any", GetOptions.DEFAULT.linearizable()).options();
+
+    /** The keys that the present run has tried to insert; at most {@link #CALLS}. */
+    private final Set<String> inserted = new HashSet<>();
 
     private long calls;
     private volatile boolean quorumsOverlap = true;
@@ -52,9 +58,23 @@ final class ReplicaRuns {
                         : request.options().equals(LINEARIZABLE));
     }
 
+    /**
+     * Whether this is a compare-and-set of a key that the present run has inserted, such as the release of a lock. The
+     * key's last round ran at the run's replica, and a key this new seldom has another writer.
+     */
+    boolean followsInsert(KvRequest request) {
+        return quorumsOverlap && request.options().contains(RequestFields.IF_MATCH) && inserted.contains(request.key());
+    }
+
     /** Counts a call, and returns the number of its run. */
-    int next() {
-        return (int) Math.floorDiv(calls++, CALLS);
+    int next(KvRequest request) {
+        int run = (int) Math.floorDiv(calls++, CALLS);
+        if (calls % CALLS == 0) {
+            inserted.clear();
+        } else if (request.needsRound()) {
+            inserted.add(request.key());
+        }
+        return run;
     }
 
     /**

@@ -147,6 +147,19 @@ class ReplicaRunsTest {
     }
 
     @Test
+    void concurrent_replacements_of_new_keys_follow_their_inserts_until_the_run_ends() {
+        learnClusterTime();
+        Function<String, Future<?>> replace = key -> client.put(key, Value.text("w"), PutOptions.DEFAULT.ifMatch("*"));
+        String nodeOfRun = nodesAtOnce(KEYS, key -> client.put(key, Value.text("v"), PutOptions.DEFAULT.ifAbsent()))
+                .get(FIRST);
+
+        assertThat(nodesAtOnce(KEYS, replace).subList(FIRST, KEYS.size())).containsOnly(nodeOfRun);
+
+        nodesAtOnce(keys(ReplicaRuns.CALLS), client::get);
+        assertThat(nodesAtOnce(KEYS, replace)).isEqualTo(ownNodes());
+    }
+
+    @Test
     void a_read_that_is_alone_keeps_the_node_of_its_key() {
         KEYS.forEach(key -> await(client.get(key)));
 
