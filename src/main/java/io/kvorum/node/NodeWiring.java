@@ -44,7 +44,6 @@ import io.kvorum.runtime.rocks.RocksTables;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.StorageSettings;
 import io.kvorum.storage.metadata.DamageMark;
-import io.kvorum.storage.metadata.Identity;
 import io.kvorum.storage.quota.Quotas;
 import io.kvorum.tls.NodeCertificates;
 import io.kvorum.tls.NodeCredentials;
@@ -239,11 +238,10 @@ final class NodeWiring {
                 entropy,
                 storageMeters,
                 diskMeters);
-        if (storage.engine() == EngineType.DISK) {
-            // Only the memory engine's scrub can fill an emptied directory again.
-            disk.countAsReplacedWithout(Identity.FILE);
-        }
         return deploy(opening)
+                // The scrub can write all files of an emptied directory again, except a table's.
+                .compose(recovered -> vertx.executeBlocking(tables::currentFile))
+                .onSuccess(file -> file.ifPresent(disk::countAsReplacedWithout))
                 .compose(recovered -> followQuotas(opening))
                 .map(inForce -> opening.service())
                 .onSuccess(service -> memory.watch(service::takenMemory))
@@ -496,6 +494,12 @@ final class NodeWiring {
 
     private Void closeDisk() throws Exception {
         if (disk != null) {
+            disk.relinkedTo()
+                    .ifPresent(other -> LOG.warn(
+                            "A link was changed while the node was running, so its next start will use {}. It has kept"
+                                    + " writing to {}. To keep those writes, copy that directory again before the start",
+                            other,
+                            disk.directory()));
             tables.close();
             disk.close();
         }

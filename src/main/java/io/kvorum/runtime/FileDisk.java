@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -58,6 +59,8 @@ public final class FileDisk implements Disk, AutoCloseable {
     private static final Set<Path> HELD_HERE = ConcurrentHashMap.newKeySet();
 
     private final Path directory;
+    /** The path as configured, whose links led to {@link #directory} at the start. */
+    private final Path configured;
     /** Null if it cannot be determined, as in a chroot that is not a mount point. */
     private final FileStore store;
 
@@ -74,7 +77,8 @@ public final class FileDisk implements Disk, AutoCloseable {
     private volatile Function<Path, UringFile> overwriting = path -> null;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private FileDisk(Path directory, FileChannel lockChannel) throws IOException {
+    private FileDisk(Path directory, Path configured, FileChannel lockChannel) throws IOException {
+        this.configured = configured;
         this.directory = directory;
         // Finding the store reads the mount table, so do it once. Querying the store is cheap.
         this.store = storeOrNull(directory);
@@ -97,7 +101,7 @@ public final class FileDisk implements Disk, AutoCloseable {
         FileChannel locked = null;
         try {
             locked = lock(real);
-            return new FileDisk(real, locked);
+            return new FileDisk(real, directory, locked);
         } catch (IOException | RuntimeException e) {
             close(locked, e);
             HELD_HERE.remove(real);
@@ -213,6 +217,15 @@ public final class FileDisk implements Disk, AutoCloseable {
         return directory;
     }
 
+    /** The other directory to which the configured path leads now, if a link has been changed and both exist. */
+    public Optional<Path> relinkedTo() {
+        try {
+            return Files.isSameFile(configured, directory) ? Optional.empty() : Optional.of(configured.toRealPath());
+        } catch (IOException missing) {
+            return Optional.empty();
+        }
+    }
+
     @Override
     public List<String> list() throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
@@ -248,8 +261,8 @@ public final class FileDisk implements Disk, AutoCloseable {
      * From now on the directory also counts as replaced while it lacks both this file and its lock. A move can leave it emptied,
      * because its removal fails if the node creates a file meanwhile.
      */
-    public void countAsReplacedWithout(String name) {
-        identity.countAsReplacedWithout(path(name));
+    public void countAsReplacedWithout(Path file) {
+        identity.countAsReplacedWithout(file);
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.kvorum.testing.Directories;
 import io.kvorum.testing.Http;
+import io.kvorum.testing.LoggedLines;
 import io.kvorum.testing.NeedsPosix;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -147,6 +148,70 @@ class MovedDirectoryTest extends NodesTest {
         Files.move(former, data());
         nodes.start("node1");
         assertThat(statusOf("late")).isEqualTo(200);
+    }
+
+    private void assertStopLeavesUntouched(Path other, String reason) throws IOException {
+        Map<Path, Integer> before = hashes(other);
+        moveAside();
+        Files.move(other, data());
+
+        assertThatThrownBy(() -> nodes.stop("node1")).hasMessageContainingAll(reason, "has lost");
+
+        assertThat(hashes(data())).isEqualTo(before);
+    }
+
+    @Test
+    void a_stop_leaves_a_copy_from_an_earlier_run_with_the_same_pid_untouched() throws IOException {
+        start("memory");
+        nodes.stop("node1");
+        nodes.start("node1");
+        put("second");
+        Path backup = copy();
+        nodes.stop("node1");
+        nodes.start("node1");
+
+        assertStopLeavesUntouched(backup, "nothing was written");
+    }
+
+    @Test
+    void a_stop_leaves_a_copy_that_another_process_has_used_untouched() throws IOException {
+        start("memory");
+        Path used = copy();
+        Files.writeString(used.resolve("LOCK"), (ProcessHandle.current().pid() + 1) + "\n");
+
+        assertStopLeavesUntouched(used, "Another process has used");
+    }
+
+    @Test
+    void a_stop_says_where_the_writes_are_after_a_link_was_changed() throws IOException {
+        Path former = Files.createDirectory(directory.resolve("former")).toRealPath();
+        Files.createSymbolicLink(data(), former);
+        start("memory");
+        Path next = Files.createDirectory(directory.resolve("next")).toRealPath();
+        Files.delete(data());
+        Files.createSymbolicLink(data(), next);
+        put("late");
+
+        try (LoggedLines lines = LoggedLines.of(Node.class.getName())) {
+            nodes.stop("node1");
+            assertThat(lines.all().toString()).contains("will use " + next, "kept writing to " + former);
+        }
+    }
+
+    @Test
+    void the_disk_engine_writes_all_files_beside_its_table_again() throws IOException {
+        start("disk");
+        try (Stream<Path> files = Files.list(data())) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Files.deleteIfExists(file);
+            }
+        }
+        put("late");
+
+        nodes.stop("node1");
+        nodes.start("node1");
+
+        assertThat(Stream.of("first", "late").map(this::statusOf)).containsOnly(200);
     }
 
     @Test

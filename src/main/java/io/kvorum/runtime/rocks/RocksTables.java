@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -64,6 +65,13 @@ public final class RocksTables implements Tables, AutoCloseable {
     @Override
     public synchronized TableUsage usage() throws IOException {
         return open.isEmpty() ? TableUsage.NONE : open.lastEntry().getValue().usage();
+    }
+
+    /** The file that names the open table's manifest, and exists as long as that table does. Empty if none is open. */
+    public synchronized Optional<Path> currentFile() {
+        return open.isEmpty()
+                ? Optional.empty()
+                : Optional.of(path(open.lastKey()).resolve("CURRENT"));
     }
 
     @Override

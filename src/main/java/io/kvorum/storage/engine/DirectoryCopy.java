@@ -13,25 +13,29 @@ import io.kvorum.storage.metadata.SyncMark;
 import io.kvorum.storage.snapshot.SnapshotContent;
 import io.kvorum.storage.table.Store;
 import io.kvorum.storage.wal.SegmentWriter;
+import io.kvorum.storage.wal.WalFormat;
 import io.kvorum.version.MalformedRecordException;
 import java.io.IOException;
 
 /**
  * Brings a copy of the data directory up to date, when a stop finds that copy in the directory's place. An operator who moves the
  * directory to another disk leaves such a copy, and it lacks what the node has written since. Any other directory stays untouched. That
- * includes a backup of the stopped node, which the operator means to restore. Runs only in the background, once nothing changes the store.
+ * includes a backup from before the start, which the operator means to restore. Runs only in the background, once nothing changes the store.
  */
 final class DirectoryCopy {
     private final StoragePorts ports;
     private final StorageSettings settings;
     private final Store store;
     private final Metadata metadata;
+    /** The segment in which the log went on at this start. */
+    private final long firstSegment;
 
-    DirectoryCopy(StoragePorts ports, StorageSettings settings, Store store, Metadata metadata) {
+    DirectoryCopy(StoragePorts ports, StorageSettings settings, Store store, Metadata metadata, long firstSegment) {
         this.ports = ports;
         this.settings = settings;
         this.store = store;
         this.metadata = metadata;
+        this.firstSegment = firstSegment;
     }
 
     /**
@@ -57,9 +61,18 @@ final class DirectoryCopy {
         Identity found = Identity.read(ports.disk(), settings);
         if (found == null
                 || !found.actor().equals(metadata.identity().actor())
-                || ports.disk().exists(CleanMarker.FILE)) {
+                || ports.disk().exists(CleanMarker.FILE)
+                || isFromEarlierRun()) {
             throw new IOException("No copy of the running node's files is in its place, so nothing was written there");
         }
+    }
+
+    /** The actor outlasts a clean restart, and in a container so does the pid. But a stop after any write begins a new segment. */
+    private boolean isFromEarlierRun() throws IOException {
+        long newest =
+                ports.disk().list().stream().mapToLong(WalFormat::segmentNumber).reduce(0, Math::max);
+        // A copy that raced with a snapshot may have no segment at all.
+        return newest > 0 && newest < firstSegment;
     }
 
     private void write(Disk copy, SegmentWriter log) throws IOException {

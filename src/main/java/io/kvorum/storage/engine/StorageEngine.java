@@ -83,7 +83,7 @@ public final class StorageEngine {
         this.lists = new Lists(ports.scheduler());
         this.metadata = new Metadata(ports, settings.build(), listener, recovered, state, wal, space, table);
         this.directory = new DirectoryGuard(ports, state, listener::notice);
-        DirectoryCopy copy = new DirectoryCopy(ports, settings, store, metadata);
+        DirectoryCopy copy = new DirectoryCopy(ports, settings, store, metadata, writer.segment());
         this.closing = new Closing(ports.disk(), ports.background(), writer, copy, listener::notice);
         this.snapshots = new Snapshots(ports, settings, listener, recovered, state, wal, space);
         this.scrub =
