@@ -99,7 +99,10 @@ final class ReservedPurgeMutants {
             Mutant.of(
                             "list-settles-before-key-ranges",
                             "A new replica votes before it has its key ranges, so a node that has left removes keys too soon.")
-                    .in("replication/paxos/voters/ReservedKeyTransfer.java", "number == 1 || !lacksRanges", "true")
+                    .in(
+                            "replication/paxos/voters/ReservedKeyTransfer.java",
+                            "listNumber == FIRST_LIST || !lacksRanges",
+                            "true")
                     .caughtByTest(
                             "sim.members.MemberSchedulesTest#node_that_left_keeps_a_reserved_key_until_the_new_replica_has_its_key_ranges",
                             "a round must be half written when the node leaves"),
