@@ -1,17 +1,34 @@
 package io.kvorum.cluster;
 
 import io.kvorum.port.Clock;
-import java.math.BigDecimal;
 import java.util.Collection;
-import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The clock by which a node timestamps, expires and purges values. Normally it shows the machine's wall clock. If a
- * majority of the members shows that clock to be wrong, it uses their time instead, and after a jump it uses the time
- * from before the jump. In both cases it advances with the monotonic clock. Every reading checks for a jump, so no
- * timestamp is ever derived from one. Callable from any thread.
+ * The clock by which a node timestamps, expires and purges values.
+ *
+ * <p>The machine's wall clock cannot be trusted with that. If it is an hour ahead, the node expires live values, and its
+ * writes win over later ones. The monotonic clock is never set, but does not tell the time of day. So the node compares
+ * its wall clock with those of the other members, and carries a trusted time forward on the monotonic clock.
+ *
+ * <p>Readings from different moments are compared by their <i>origin</i>, which is what the wall clock would have shown
+ * when this node's monotonic clock showed zero:
+ *
+ * <pre>origin = wall clock - this node's monotonic clock</pre>
+ *
+ * <p>Clocks agree if their origins are close. Apart from drift, an origin changes only when the clock is set or this
+ * machine is suspended, which is a <i>jump</i>. Pings supply the members' origins, and {@link ClockComparison} chooses the
+ * one to use:
+ *
+ * <ul>
+ *   <li>normally the machine's own;
+ *   <li>that of a majority, if it shows the machine's clock to be wrong;
+ *   <li>after a jump, the one from before it, until a majority agrees on a time or the clock returns.
+ * </ul>
+ *
+ * <p>A jump comes unannounced, so every reading checks for one, and no timestamp is ever derived from it. Only a reading
+ * that finds a jump takes the lock, and compares anew. Callable from any thread.
  */
 public final class ClusterClock implements Clock {
     /**
@@ -22,10 +39,21 @@ public final class ClusterClock implements Clock {
 
     private final Clock machine;
     private final long maxSkewMillis;
+    /** The machine's clock has jumped if its origin has moved by more than this since the latest comparison. */
     private final long jumpMillis;
+    /** The members' origins. Used only under the lock. */
     private final ClockComparison comparison;
+
+    /**
+     * When the last jump was noticed, or this clock was created. A ping that was sent earlier yields no origin, because the
+     * monotonic clock may have stood still during its round trip. Used only under the lock.
+     */
     private long jumpedNanos;
+
+    /** Replaced whole under the lock, so that a reader sees a result together with the origin that it was made for. */
     private volatile Known known;
+
+    /** How far the fastest agreeing member is ahead of the time in use; never negative. Written under the lock. */
     private volatile long leadMillis;
 
     /**
@@ -33,7 +61,11 @@ public final class ClusterClock implements Clock {
      *
      * @param ownOrigin the origin of the machine's wall clock at the time of the comparison
      */
-    private record Known(long ownOrigin, ClockComparison.Result result) {}
+    private record Known(long ownOrigin, ClockComparison.Result result) {
+        boolean usesOwnClock() {
+            return result.origin() == ownOrigin;
+        }
+    }
 
     /** @param maxSkewMillis by how much two clocks may differ and still agree */
     public ClusterClock(Clock machine, long maxSkewMillis) {
@@ -54,7 +86,7 @@ public final class ClusterClock implements Clock {
         if (isJump(wall - monotonic, now)) {
             return compare().origin() + millis(machine.nanoTime());
         }
-        return now.result().origin() == now.ownOrigin() ? wall : now.result().origin() + monotonic;
+        return now.usesOwnClock() ? wall : now.result().origin() + monotonic;
     }
 
     @Override
@@ -109,6 +141,7 @@ public final class ClusterClock implements Clock {
         if (wallMillis.isEmpty()) {
             comparison.hearNone(member);
         } else if (askedNanos - jumpedNanos >= 0) {
+            // The member read its clock during the round trip, so the middle is off by at most half of it.
             long halfTrip = (machine.nanoTime() - askedNanos) / 2;
             comparison.hear(member, wallMillis.getAsLong() - millis(askedNanos + halfTrip), millis(halfTrip) + 1);
         }
@@ -122,33 +155,7 @@ public final class ClusterClock implements Clock {
 
     /** The state in words, for operators. */
     public ClockStatus status() {
-        ClockComparison.Result now = result();
-        return new ClockStatus(now.state().name().toLowerCase(Locale.ROOT), now.offsetMillis(), detail(now));
-    }
-
-    private String detail(ClockComparison.Result now) {
-        String by = seconds(Math.abs(now.offsetMillis()));
-        String differs = "The node's clock is " + by + (now.offsetMillis() > 0 ? " ahead of " : " behind ");
-        String limit = ", but clock.maxSkewMs allows only " + seconds(maxSkewMillis) + ". ";
-        String refuses = "Meanwhile, the node rejects TTL writes and other time-dependent requests.";
-        return switch (now.state()) {
-            case OK, UNCONFIRMED -> null;
-            case WRONG ->
-                differs + "most members' clocks" + limit
-                        + "Synchronize the clock (check NTP). Until then, the node uses the other members' time"
-                        + " instead of its own and does not purge deleted or expired keys.";
-            case DISPUTED ->
-                differs + "other members' clocks" + limit + "Synchronize the clocks (check NTP). " + refuses;
-            case JUMPED ->
-                "The clock jumped " + by + (now.offsetMillis() > 0 ? " forward" : " backward")
-                        + ", and too few members have confirmed the new time. "
-                        + "Correct the clock (check NTP), or restart the node if the new time is right. " + refuses;
-        };
-    }
-
-    private static String seconds(long millis) {
-        long rounded = millis < 60_000 ? millis : Math.round(millis / 1e3) * 1_000;
-        return BigDecimal.valueOf(rounded, 3).stripTrailingZeros().toPlainString() + " s";
+        return ClockStatus.of(result(), maxSkewMillis);
     }
 
     private ClockComparison.Result result() {
