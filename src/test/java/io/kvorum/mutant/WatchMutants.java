@@ -31,7 +31,7 @@ final class WatchMutants {
                             "storage.table.StoreJournalTest",
                             "a follower must be away while an ended value is removed"),
             Mutant.of("journal-outlives-transfer", "A member keeps its journal when it comes to answer more keys.")
-                    .in(MEMBER, "journal == null || ofGeneration > generation", "journal == null")
+                    .in(MEMBER, "current == null || ofGeneration > current.generation()", "current == null")
                     .caughtByTest(
                             SCHEDULES
                                     + "write_at_a_member_that_is_still_receiving_keys_is_delivered_after_the_transfer",
@@ -214,7 +214,7 @@ final class WatchMutants {
             Mutant.of(
                             "resume-misses-ends",
                             "A resumed follower is not told of the values that ended while it was away.")
-                    .in(MEMBER, "value.expiresMillis() <= request.nowMillis()", "false")
+                    .in("replication/watch/WatchScans.java", "value.expiresMillis() <= request.nowMillis()", "false")
                     .caughtByTest(RESUMED, NEEDS_FOLLOWER),
             Mutant.of(
                             "resume-forgets-later-clock",

@@ -1,7 +1,5 @@
 package io.kvorum.replication.watch;
 
-import io.kvorum.port.Scheduler;
-import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.watch.JournalMessages.Answer;
 import io.kvorum.replication.watch.JournalMessages.Notice;
 import io.kvorum.replication.watch.JournalMessages.Poll;
@@ -21,28 +19,33 @@ import io.kvorum.storage.engine.StorageEngine;
 import io.kvorum.storage.journal.Fingerprint;
 import io.kvorum.storage.journal.Journal;
 import io.kvorum.storage.journal.KeyFilter;
-import io.kvorum.storage.table.ListedKey;
 import io.kvorum.storage.table.ListedPage;
 import io.kvorum.storage.table.StoredRecord;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A member's side of watches, which responds to {@link JournalMessages} from the local store and journal. Used on the
- * storage loop.
+ * A member's side of watches, which responds to {@link JournalMessages} from the local store and journal.
+ *
+ * <p>The node that serves a watch must learn of every change to its keys, even if the write's coordinator has died. So it
+ * asks the replicas, each of which numbers its durable changes in a {@link Journal}. The serving node <i>subscribes</i> to
+ * keys, <i>sweeps</i> the store for their present state, and <i>polls</i> for the changes after a position. For a client
+ * that resumes a watch, it has them <i>replayed</i>. Responses carry keys and hashes, but no values.
+ *
+ * <p>What the caller has learned is incomplete once this member restarts, or begins to serve more keys. The member then
+ * begins a journal with a new name. Every reply carries the name, and a caller that sees it change sweeps again. Used on
+ * the storage loop.
  */
 public final class MemberJournal {
+    /** The pause between two checks for subscriptions that were not renewed. */
     private static final long EXPIRY_MILLIS = 15_000;
-    private static final int PAGE_KEYS = 2_048;
-    private static final int PAGE_BYTES = 1 << 20;
+    /** A poll stops adding digests to its notices once it has hashed this many bytes of records. */
+    private static final int MAX_DIGESTED_BYTES = 1 << 20;
     /** The maximum number of replayed keys. A follower that has missed more gets all keys. */
     private static final int MAX_REPLAYED = 10_000;
     /** A time before every expiry. Notices use it, so that the caller's clock decides what has expired. */
@@ -50,34 +53,43 @@ public final class MemberJournal {
 
     private final StorageEngine engine;
     private final StoragePorts ports;
-    /** The polls that are waiting for a change, by calling node. */
-    private final Map<String, Promise<Void>> waiting = new HashMap<>();
-    /** Null until the first request. */
-    private Journal journal;
+    private final WaitingPolls polls;
+    private final WatchScans scans;
 
-    private long name;
-    private long generation;
-    private boolean isExpiring;
+    /**
+     * The journal that the store writes to; null until the first request. It can be replaced while a request waits, so a
+     * reply takes both its name and its positions from here after the wait.
+     */
+    private NamedJournal current;
+
+    /** Whether the one timer for expiry is set. It is set whenever the journal holds anything that can expire. */
+    private boolean isExpiryScheduled;
+
+    /**
+     * A journal, and what distinguishes it from this member's earlier ones.
+     *
+     * @param name random, and never 0, which a caller sends before it knows a journal
+     * @param generation the highest that any request has come with, see {@link MemberJournal#answer}
+     */
+    private record NamedJournal(Journal journal, long name, long generation) {}
 
     public MemberJournal(StorageEngine engine, StoragePorts ports) {
         this.engine = engine;
         this.ports = ports;
+        this.polls = new WaitingPolls(ports.scheduler());
+        this.scans = new WatchScans(engine, ports.scheduler());
     }
 
     /**
      * Responds to a request, leaving {@link Reply#held} and {@link Notice#voterList} unset.
      *
-     * @param ofGeneration see {@link io.kvorum.replication.transfer.ReadGate.Held}. A later generation starts a new
-     *     journal
+     * @param ofGeneration a number that rises whenever this member may have begun to serve more keys. A later generation
+     *     starts a new journal
      * @param maxBytes the heap limit for a new journal
      */
     public Future<Reply> answer(Request request, long ofGeneration, long maxBytes) {
-        if (journal == null || ofGeneration > generation) {
-            generation = ofGeneration;
-            name = (ports.entropy().nextLong() & WatchId.NUMBER_MASK) | 1;
-            journal = new Journal(maxBytes, ports.clock(), this::wake);
-            engine.store().keepJournal(journal);
-            List.copyOf(waiting.keySet()).forEach(this::wake);
+        if (current == null || ofGeneration > current.generation()) {
+            beginJournal(ofGeneration, maxBytes);
         }
         expireLater();
         if (request instanceof Subscribe subscribe) {
@@ -87,21 +99,28 @@ public final class MemberJournal {
             return changed(poll).map(woken -> reply(poll(poll)));
         }
         if (request instanceof Sweep sweep) {
-            return list(sweep.prefix(), sweep.after(), sweep.nowMillis()).map(page -> reply(swept(page, sweep)));
+            return scans.list(sweep.prefix(), sweep.after(), sweep.nowMillis()).map(page -> reply(swept(page, sweep)));
         }
         return replay((Replay) request).map(this::reply);
     }
 
+    private void beginJournal(long generation, long maxBytes) {
+        long name = (ports.entropy().nextLong() & WatchId.NUMBER_MASK) | 1;
+        current = new NamedJournal(new Journal(maxBytes, ports.clock(), polls::wake), name, generation);
+        engine.store().keepJournal(current.journal());
+        polls.wakeAll();
+    }
+
     private Reply reply(Answer answer) {
-        return new Reply(name, null, answer);
+        return new Reply(current.name(), null, answer);
     }
 
     private void expireLater() {
-        if (!isExpiring) {
-            isExpiring = true;
+        if (!isExpiryScheduled) {
+            isExpiryScheduled = true;
             ports.scheduler().after(EXPIRY_MILLIS, () -> {
-                isExpiring = false;
-                if (journal.expire()) {
+                isExpiryScheduled = false;
+                if (current.journal().expire()) {
                     expireLater();
                 }
             });
@@ -112,47 +131,31 @@ public final class MemberJournal {
         List<Renewed> renewed = new ArrayList<>();
         for (KeyFilter filter : request.filters()) {
             renewed.add(new Renewed(
-                    journal.subscribe(request.node(), filter),
+                    current.journal().subscribe(request.node(), filter),
                     filter.exact()
                             ? engine.store().fingerprint(filter.prefix(), request.nowMillis())
                             : Fingerprint.NO_VALUE));
         }
-        return new Subscribed(journal.position(), journal.lastChangeFor(request.node()), renewed);
+        return new Subscribed(current.journal().position(), current.journal().lastChangeFor(request.node()), renewed);
     }
 
     /** Completes when there is a change for the poll, or its wait has elapsed. */
     private Future<Void> changed(Poll poll) {
-        if (poll.journal() != name || journal.lastChangeFor(poll.node()) > poll.after()) {
+        if (poll.journal() != current.name() || current.journal().lastChangeFor(poll.node()) > poll.after()) {
             return Future.succeededFuture();
         }
-        wake(poll.node());
-        Promise<Void> woken = Promise.promise();
-        waiting.put(poll.node(), woken);
-        Scheduler.Cancellable alarm = ports.scheduler().after(poll.waitMillis(), () -> {
-            waiting.remove(poll.node(), woken);
-            woken.tryComplete();
-        });
-        return woken.future().onComplete(done -> alarm.cancel());
-    }
-
-    /**
-     * Wakes a node's poll soon rather than immediately: the store is in the middle of a change, and the rest of its
-     * group commit can go along.
-     */
-    private void wake(String node) {
-        Promise<Void> woken = waiting.remove(node);
-        if (woken != null) {
-            ports.scheduler().soon(woken::tryComplete);
-        }
+        return polls.await(poll.node(), poll.waitMillis());
     }
 
     private Polled poll(Poll poll) {
-        long after = poll.journal() == name ? poll.after() : journal.polledBy(poll.node());
-        Journal.Page page = journal.poll(poll.node(), after);
+        long after = poll.journal() == current.name()
+                ? poll.after()
+                : current.journal().polledBy(poll.node());
+        Journal.Page page = current.journal().poll(poll.node(), after);
         List<Notice> notices = new ArrayList<>(page.keys().size());
         long digestedBytes = 0;
         for (String key : page.keys()) {
-            StoredRecord held = digestedBytes < PAGE_BYTES ? engine.find(key) : null;
+            StoredRecord held = digestedBytes < MAX_DIGESTED_BYTES ? engine.find(key) : null;
             long fingerprint = engine.store().fingerprint(key, BEFORE_ALL_ENDS);
             if (held != null && held.length() <= Record.SMALL_BYTES) {
                 digestedBytes += held.length();
@@ -161,31 +164,14 @@ public final class MemberJournal {
                 notices.add(new Notice(key, fingerprint));
             }
         }
-        return new Polled(notices, journal.position(), page.next(), page.droppedUpTo());
-    }
-
-    private Future<ListedPage> list(String prefix, String afterOrNull, long nowMillis) {
-        Promise<Void> prefetched = Promise.promise();
-        engine.store()
-                .prefetcher()
-                .list(prefix, null, afterOrNull, PAGE_KEYS, PAGE_BYTES, nowMillis, read -> prefetched.complete());
-        return prefetched.future().compose(warm -> page(prefix, afterOrNull, nowMillis));
-    }
-
-    private Future<ListedPage> page(String prefix, String afterOrNull, long nowMillis) {
-        Promise<ListedPage> listed = Promise.promise();
-        engine.lists()
-                .run(
-                        engine.store().list(prefix, null, afterOrNull, PAGE_KEYS, PAGE_BYTES, nowMillis),
-                        listed::complete);
-        return listed.future();
+        return new Polled(notices, current.journal().position(), page.next(), page.droppedUpTo());
     }
 
     private Swept swept(ListedPage page, Sweep sweep) {
         List<Notice> notices = page.keys().stream()
                 .map(listed -> new Notice(listed.key(), engine.store().fingerprint(listed.key(), sweep.nowMillis())))
                 .toList();
-        return new Swept(notices, journal.position(), page.upTo());
+        return new Swept(notices, current.journal().position(), page.upTo());
     }
 
     private Future<Replayed> replay(Replay request) {
@@ -194,7 +180,7 @@ public final class MemberJournal {
         }
         Set<String> keys = new TreeSet<>();
         // The journal is read last, because a value that is removed during the scan appears only there.
-        return findExpired(request, keys).map(found -> {
+        return scans.findExpired(request, keys, MAX_REPLAYED).map(found -> {
             Optional<List<String>> changed = changedSince(request);
             changed.ifPresent(keys::addAll);
             return changed.isEmpty() || keys.size() > MAX_REPLAYED
@@ -205,40 +191,9 @@ public final class MemberJournal {
 
     private Optional<List<String>> changedSince(Replay request) {
         return request.since().stream()
-                .filter(position -> position.journal() == name)
+                .filter(position -> position.journal() == current.name())
                 .findAny()
                 .map(Position::position)
-                .flatMap(position -> journal.changedSince(request.filter(), position));
-    }
-
-    private Future<Void> findExpired(Replay request, Set<String> keys) {
-        Promise<Void> found = Promise.promise();
-        String prefix = request.filter().prefix();
-        if (!request.filter().exact()) {
-            findExpired(request, null, keys, found);
-            return found.future();
-        }
-        if (engine.store().fingerprint(prefix, request.endedAfterMillis())
-                != engine.store().fingerprint(prefix, request.nowMillis())) {
-            keys.add(prefix);
-        }
-        return Future.succeededFuture();
-    }
-
-    private void findExpired(Replay request, String afterOrNull, Set<String> keys, Promise<Void> found) {
-        Coordinator.guarded(() -> list(request.filter().prefix(), afterOrNull, request.endedAfterMillis()))
-                .onFailure(found::fail)
-                .onSuccess(page -> {
-                    page.keys().stream()
-                            .filter(listed -> listed.values().stream()
-                                    .anyMatch(value -> value.expiresMillis() <= request.nowMillis()))
-                            .map(ListedKey::key)
-                            .forEach(keys::add);
-                    if (page.upTo() == null || keys.size() > MAX_REPLAYED) {
-                        found.complete();
-                    } else {
-                        ports.scheduler().after(1, () -> findExpired(request, page.upTo(), keys, found));
-                    }
-                });
+                .flatMap(position -> current.journal().changedSince(request.filter(), position));
     }
 }
