@@ -185,11 +185,11 @@ final class StorageMutants {
                     .in(SLABS, "length > LARGE || ", "")
                     .caughtByTest("storage.table.StoreMemoryTest", "a simulated record is never that large"),
             Mutant.of("actor-kept-after-a-crash", "After a crash a node goes on counting as the same actor.")
-                    .in(RECOVERY, "now = clean ? identity", "now = identity != null ? identity")
+                    .in(RECOVERY, "now = clean ?", "now = metadata.identity() != null ?")
                     .in(
                             RECOVERY,
-                            "clean ? marker.counter() : 0,",
-                            "clean ? marker.counter() : records.maxOwnCounter(),")
+                            "clean ? metadata.marker().counter() : 0,",
+                            "clean ? metadata.marker().counter() : records.maxOwnCounter(),")
                     .caughtBySeed(146, Promise.ONE_DOT_ONE_VALUE),
             Mutant.of("full-disk-not-sampled-again", "A full disk counts as full until the next write is refused.")
                     .in("storage/space/SpaceGuard.java", "if (isFull) {", "if (false) {")

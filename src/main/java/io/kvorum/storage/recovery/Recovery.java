@@ -4,7 +4,6 @@ import io.kvorum.port.Clock;
 import io.kvorum.port.DamagedTableException;
 import io.kvorum.port.Disk;
 import io.kvorum.port.DiskFullException;
-import io.kvorum.port.Entropy;
 import io.kvorum.storage.StorageException;
 import io.kvorum.storage.StorageException.Kind;
 import io.kvorum.storage.StorageListener;
@@ -29,8 +28,6 @@ import io.kvorum.storage.table.Store;
 import io.kvorum.storage.wal.SegmentWriter;
 import io.kvorum.storage.wal.SkipLog;
 import io.kvorum.version.HybridTimestamp;
-import io.kvorum.version.Level;
-import io.kvorum.version.MalformedRecordException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -40,8 +37,9 @@ import java.util.Set;
 
 /**
  * The recovery of a data directory at startup. It reads the snapshot and the segments after it ({@link LogReplay}),
- * then decides whether damage at the end is a torn write and whether the node keeps its actor. It runs only in
- * the background, one {@link #step} at a time, and its working memory does not depend on the length of the files.
+ * and then makes the directory ready for writes. {@link StartingMetadata} judges what the small files say about the last
+ * run. Recovery runs only in the background, one {@link #step} at a time, and its working memory does not depend on the
+ * length of the files.
  *
  * <p>Recovery can crash at any step and be repeated. Until it has a {@link #result}, it only deletes obsolete files,
  * repairs the log's tail with the bytes that are already there, and replaces small files atomically.
@@ -52,24 +50,21 @@ public final class Recovery {
     private final StoragePorts ports;
     private final Disk disk;
     private final Clock clock;
-    private final Entropy entropy;
     private final StorageSettings settings;
     private final SkipLog skips;
     private final long freshSeed;
     private final List<String> notices = new ArrayList<>();
     private final Set<String> damagedFiles = new LinkedHashSet<>();
     private final LogReplay log;
+    private final StartingMetadata metadata;
 
     private boolean prepared;
     private RecordReplay records;
     private StartingStore starting;
 
-    private Identity identity;
     /** The level that the snapshot states. */
     private int snapshotLevel = 1;
 
-    private CleanMarker marker;
-    private SyncMark synced;
     /** Null unless the snapshot is being read. */
     private SnapshotReader snapshot;
 
@@ -114,11 +109,11 @@ public final class Recovery {
         this.ports = ports;
         this.disk = ports.disk();
         this.clock = ports.clock();
-        this.entropy = ports.entropy();
         this.settings = settings;
-        this.freshSeed = entropy.nextLong() >>> 1;
+        this.freshSeed = ports.entropy().nextLong() >>> 1;
         this.skips = new SkipLog(settings.salvage());
         this.log = new LogReplay(ports, settings, skips, line -> records.logLine(line), notices, damagedFiles);
+        this.metadata = new StartingMetadata(ports, settings, skips, notices, damagedFiles);
     }
 
     /**
@@ -207,9 +202,8 @@ public final class Recovery {
         }
         boolean hasLog = log.find(names);
         boolean hasSnapshot = disk.exists(SnapshotWriter.FILE);
-        readIdentity(hasSnapshot || hasLog);
-        readMarker();
-        synced = SyncMark.read(disk, notices::add);
+        metadata.read(hasSnapshot || hasLog);
+        Identity identity = metadata.identity();
         records = new RecordReplay(this::store, settings, identity);
         starting = new StartingStore(
                 ports, settings, skips, identity == null ? "" : identity.actor(), records::tableRecord);
@@ -226,32 +220,6 @@ public final class Recovery {
         }
     }
 
-    private void readIdentity(boolean hasData) throws IOException {
-        try {
-            identity = Identity.read(disk, settings);
-            if (identity != null || !hasData) {
-                return;
-            }
-            skips.goPastMissing(Identity.FILE + " is missing from the data directory");
-        } catch (MalformedRecordException e) {
-            Damage damage = new Damage(Identity.FILE, 0, e.getMessage(), "the file was written atomically");
-            skips.goPast(damage);
-            skips.place(damage.toString());
-        }
-        if (disk.exists(Identity.FILE)) {
-            damagedFiles.add(Identity.FILE);
-        }
-    }
-
-    private void readMarker() throws IOException {
-        try {
-            marker = CleanMarker.read(disk);
-        } catch (MalformedRecordException e) {
-            notices.add(CleanMarker.FILE + " is corrupt (" + e.getMessage()
-                    + "). The node will recover as it would after a crash. No action is needed");
-        }
-    }
-
     /**
      * Returns the store. It is created for the first record, or at the end, because its hash seed comes from the
      * snapshot.
@@ -264,8 +232,8 @@ public final class Recovery {
                         seed,
                         snapshot == null ? 0 : disk.size(SnapshotWriter.FILE),
                         snapshot == null || log.has(snapshot.firstSegment()));
-                if (identity != null && starting.store() instanceof DiskStore onDisk) {
-                    onDisk.useLevel(identity.level());
+                if (metadata.identity() != null && starting.store() instanceof DiskStore onDisk) {
+                    onDisk.useLevel(metadata.identity().level());
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -294,22 +262,19 @@ public final class Recovery {
     }
 
     private void finish() throws IOException {
-        log.checkAgainstMarker(marker);
+        log.checkAgainstMarker(metadata.marker());
         starting.prepareCommit();
         if (starting.store() instanceof DiskStore onDisk) {
             records.noteTable(onDisk);
         }
         boolean salvaged = !skips.isEmpty() || !damagedFiles.isEmpty();
+        SyncMark synced = metadata.synced();
         boolean lostEnd = log.recordLostEnd(synced);
         boolean clean = !log.isTorn()
                 && !lostEnd
                 && !skips.isSalvaging()
-                && marker != null
-                && identity != null
-                && marker.actor().equals(identity.actor())
-                && marker.lastCommit() == log.lastCommit()
-                && marker.counter() >= records.maxOwnCounter();
-        Identity now = clean ? identity : renewed();
+                && metadata.provesCleanShutdown(log.lastCommit(), records.maxOwnCounter());
+        Identity now = clean ? metadata.identity() : metadata.withNewActor(Math.max(snapshotLevel, log.highestLevel()));
         Salvage salvage = salvaged ? new Salvage(disk, clock, settings, now.level(), damagedFiles) : null;
         if (salvaged) {
             salvage.keepCopies();
@@ -334,30 +299,16 @@ public final class Recovery {
                 store(),
                 writer,
                 now,
-                clean ? marker.counter() : 0,
+                clean ? metadata.marker().counter() : 0,
                 rewritten ? writer.lastCommit() : snapshotCommit,
                 rewritten ? 0 : log.bytesRead(),
                 records.maxTimestamp(),
                 PromiseFloor.recover(disk, clock, synced.floorMillis(), notices::add),
                 PromiseHorizon.recover(disk, clock, synced.promisedMillis(), notices::add),
-                PurgeFiles.recover(disk, horizonWithoutFile(now.level()), notices::add),
+                PurgeFiles.recover(disk, metadata.horizonWithoutFile(now.level(), log.lastCommit()), notices::add),
                 SegmentWriter.usableBytes(disk),
                 LossMark.exists(disk),
                 notices);
-    }
-
-    /** Below the level that introduced the file, its absence is no loss. */
-    private PurgeHorizon horizonWithoutFile(int level) {
-        boolean hasCopy = level >= Level.RETRYABLE_WRITES.number() && !synced.equals(SyncMark.NONE);
-        return hasCopy ? synced.purged() : new PurgeHorizon(newSinceMillis(), 0, 0);
-    }
-
-    /**
-     * Returns {@link PurgeHorizon#sinceMillis} for a directory without that value. It allows for skew, because the
-     * first write may be stamped by a clock that is behind.
-     */
-    private long newSinceMillis() {
-        return log.lastCommit() == 0 ? Math.max(0, clock.wallMillis() - settings.maxSkewMillis()) : 0;
     }
 
     /** Writes the first snapshot of an engine that is new to the directory, and returns whether that was necessary. */
@@ -389,16 +340,9 @@ public final class Recovery {
         try {
             now.write(disk);
         } catch (DiskFullException e) {
-            if (identity == null || salvaged || starting.number() == 0) {
+            if (metadata.identity() == null || salvaged || starting.number() == 0) {
                 throw e;
             }
         }
-    }
-
-    private Identity renewed() {
-        String actor = Identity.freshActor(settings.nodeId(), entropy);
-        return identity != null
-                ? identity.withActor(actor)
-                : Identity.of(settings, actor, Math.max(snapshotLevel, log.highestLevel()));
     }
 }
