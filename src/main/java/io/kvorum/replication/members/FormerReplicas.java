@@ -14,24 +14,39 @@ import io.vertx.core.Future;
 import java.util.function.Function;
 
 /**
- * Tracks which members may still hold keys that they no longer replicate. It keeps the {@link CleanupReports} in step
- * with the member list, and saves them in the background: an outdated file is still true, and only less precise. Used on
- * the coordinator's loop.
+ * Tracks which members may still hold keys that they no longer replicate.
+ *
+ * <p>A tombstone may be purged only if no node can bring an older value back, and a former replica still could. Asking
+ * all members would let any dead one stop every purge. So each member reports when it has removed such keys, and a purge
+ * asks only the {@link #holders} of its key. A report is void once its member has lost data, which raises the
+ * <i>generation</i> of its {@link Incarnation}: it may be running on files from before the cleanup.
+ *
+ * <p>This class keeps the {@link CleanupReports} in step with the member list, and saves them in the background: an
+ * outdated file is still true, and only less precise. Used on the coordinator's loop.
  */
 public final class FormerReplicas implements Subsystem, TopologyListener {
     private final String self;
     private final Members members;
     private final QuorumSpec configured;
     private final Function<CleanupReports, Future<Void>> store;
-    private CleanupReports reports;
+
+    /**
+     * The reports as of the current member list. Some may have become void since the last tick, so every answer goes
+     * through {@link #reports}.
+     */
+    private CleanupReports collected;
+
+    /** The reports on disk. */
     private CleanupReports saved;
+
+    /** The latest save. No other begins until it has ended. */
     private Future<Void> saving = Future.succeededFuture();
 
-    /** Null until it is first needed. */
-    private KeyHolders holders;
+    /** The last result of {@link #holders}, cached because its rings take long to build; null before the first. */
+    private KeyHolders cachedHolders;
 
-    /** Whether the reports or the members have changed since {@link #holders} was built. */
-    private boolean isOutdated = true;
+    /** The reports for which {@link #cachedHolders} is valid; null unless it was built under the current member list. */
+    private CleanupReports cachedFor;
 
     /** Begins with the reports on disk. {@code store} replaces them, and completes when the new ones are on disk. */
     public FormerReplicas(
@@ -41,7 +56,7 @@ public final class FormerReplicas implements Subsystem, TopologyListener {
         this.configured = start.quorum();
         this.store = store;
         this.saved = start.cleanupReports();
-        this.reports = saved.asOf(start.topology(), configured);
+        this.collected = saved.asOf(start.topology(), configured);
     }
 
     @Override
@@ -51,13 +66,14 @@ public final class FormerReplicas implements Subsystem, TopologyListener {
 
     @Override
     public void changed(Topology after, Ring before, Ring now) {
-        reports = reports.asOf(after, configured);
-        isOutdated = true;
+        collected = collected.asOf(after, configured);
+        cachedFor = null;
     }
 
     @Override
     public void tick() {
-        CleanupReports current = reports;
+        CleanupReports current = reports();
+        collected = current;
         if (saving.isComplete() && !current.reports().isEmpty() && !current.equals(saved)) {
             saving = store.apply(current).onSuccess(done -> saved = current);
         }
@@ -75,8 +91,7 @@ public final class FormerReplicas implements Subsystem, TopologyListener {
 
     /** The reports, without those that a loss of data has voided. */
     public CleanupReports reports() {
-        update(reports.withGenerations(this::generationOf));
-        return reports;
+        return collected.withGenerations(this::generationOf);
     }
 
     private long generationOf(String id) {
@@ -85,21 +100,14 @@ public final class FormerReplicas implements Subsystem, TopologyListener {
         return known == null ? 0 : Incarnation.parse(known).generation();
     }
 
-    private void update(CleanupReports next) {
-        if (!next.equals(reports)) {
-            reports = next;
-            isOutdated = true;
-        }
-    }
-
     /** Adopts what another member knows. */
     public void learn(CleanupReports theirs) {
-        update(reports.merge(theirs));
+        collected = collected.merge(theirs);
     }
 
     /** Reports that this node holds only the keys that it replicates now. */
     public void cleanedUp() {
-        update(reports.reported(self, generationOf(self), n()));
+        collected = collected.reported(self, generationOf(self), n());
     }
 
     public boolean hasCleanedUp() {
@@ -115,12 +123,14 @@ public final class FormerReplicas implements Subsystem, TopologyListener {
     /** The holders under the current member list. Without reports, as below level 7, these are all members. */
     public KeyHolders holders() {
         CleanupReports known = reports();
-        if (isOutdated) {
+        if (!known.equals(cachedFor)) {
             Topology topology = members.membership().topology();
             Ring ring = members.membership().ring();
-            holders = holders == null ? new KeyHolders(topology, ring, known) : holders.after(topology, ring, known);
-            isOutdated = false;
+            cachedHolders = cachedHolders == null
+                    ? new KeyHolders(topology, ring, known)
+                    : cachedHolders.after(topology, ring, known);
+            cachedFor = known;
         }
-        return holders;
+        return cachedHolders;
     }
 }
