@@ -215,7 +215,7 @@ final class NodeWiring {
                 .toList();
         return vertx.<Void>executeBlocking(this::watchFiles)
                 .compose(read -> vertx.<Void>executeBlocking(() -> openDisk(directory)))
-                .compose(opened -> listen())
+                .compose(opened -> listen().recover(this::failBeforeStorage))
                 .compose(listening -> openStorage(storage))
                 .compose(recovered -> vertx.executeBlocking(() -> newCoordinator(recovered)))
                 .compose(made -> inOrder(loops.fronts(), loop -> deploy(fronts.get(loop - 1), loop, deployed::push))
@@ -277,6 +277,14 @@ final class NodeWiring {
                         },
                         first::tryFail));
         return first.future();
+    }
+
+    private Future<Void> failBeforeStorage(Throwable cause) {
+        return vertx.executeBlocking(() -> {
+                    disk.deleteLockIfNew();
+                    return null;
+                })
+                .transform(any -> Future.failedFuture(cause));
     }
 
     private Future<Void> listen() {

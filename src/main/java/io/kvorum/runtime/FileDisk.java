@@ -65,6 +65,8 @@ public final class FileDisk implements Disk, AutoCloseable {
     private final FileStore store;
 
     private final FileChannel lockChannel;
+    /** Whether the lock file was missing when this disk was opened. */
+    private final boolean isLockNew;
     /** Null on Windows. Kept open, because running out of descriptors would otherwise count as a failed sync. */
     private final FileChannel directoryChannel;
 
@@ -77,7 +79,8 @@ public final class FileDisk implements Disk, AutoCloseable {
     private volatile Function<Path, UringFile> overwriting = path -> null;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private FileDisk(Path directory, Path configured, FileChannel lockChannel) throws IOException {
+    private FileDisk(Path directory, Path configured, FileChannel lockChannel, boolean isLockNew) throws IOException {
+        this.isLockNew = isLockNew;
         this.configured = configured;
         this.directory = directory;
         // Finding the store reads the mount table, so do it once. Querying the store is cheap.
@@ -100,8 +103,9 @@ public final class FileDisk implements Disk, AutoCloseable {
         }
         FileChannel locked = null;
         try {
+            boolean isLockNew = Files.notExists(real.resolve(LOCK));
             locked = lock(real);
-            return new FileDisk(real, directory, locked);
+            return new FileDisk(real, directory, locked, isLockNew);
         } catch (IOException | RuntimeException e) {
             close(locked, e);
             HELD_HERE.remove(real);
@@ -263,6 +267,16 @@ public final class FileDisk implements Disk, AutoCloseable {
      */
     public void countAsReplacedWithout(Path file) {
         identity.countAsReplacedWithout(file);
+    }
+
+    /**
+     * Deletes the lock file if this disk created it, for a start that fails before it opens the store. An operator may have deleted the
+     * lock file of a running node, which would take a new one for a replaced directory.
+     */
+    public void deleteLockIfNew() throws IOException {
+        if (isLockNew) {
+            Files.deleteIfExists(directory.resolve(LOCK));
+        }
     }
 
     @Override

@@ -123,13 +123,14 @@ class SingleNodeTest extends NodesTest {
     }
 
     @Test
-    void a_node_whose_port_is_taken_says_which() throws IOException {
+    void a_node_whose_port_is_taken_says_which_and_leaves_no_new_lock_file() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 TestNodes second = new TestNodes(directory.resolve("second"))) {
             second.with("http.port=" + taken.getLocalPort());
             assertThatThrownBy(() -> second.start("node1"))
                     .hasMessageContaining("127.0.0.1:" + taken.getLocalPort())
                     .hasMessageContaining(SystemMessages.addressInUse());
+            assertThat(directory.resolve("second/node1")).isDirectoryNotContaining("glob:**/LOCK");
         }
     }
 
