@@ -19,8 +19,19 @@ public sealed interface Vote {
         }
     }
 
-    /** The response to a {@link PaxosMessage.Read}. */
-    record State(Optional<Record> held, long clockMillis) implements Granted {}
+    /**
+     * The response to a {@link PaxosMessage.Read}. Both flags are false below level 8.
+     *
+     * @param hasRestartPromise whether the acceptor's restart promise is later than the record, which may therefore
+     *     lack a promise that was lost in a crash or a transfer
+     * @param isFull whether the acceptor's disk has no room for new values
+     */
+    record State(Optional<Record> held, long clockMillis, boolean hasRestartPromise, boolean isFull)
+            implements Granted {
+        public State(Optional<Record> held, long clockMillis) {
+            this(held, clockMillis, false, false);
+        }
+    }
 
     /**
      * The promise that responds to a {@link PaxosMessage.Prepare}.

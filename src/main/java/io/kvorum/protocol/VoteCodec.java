@@ -41,6 +41,7 @@ import java.util.Optional;
  *
  * {"clock":"1763846033124"}                State or Promised, with the record that the node held; or Accepted
  * {"clock":"1763846033124","floor":"…"}    Promised, by a node that has a promise floor
+ * {"clock":"…","restart":"","full":""}     State, with each of its flags that is set
  * {"later":"1763846033125.00000"}          Rejected
  * {"ok":false,"code":"…","detail":"…"}     Failed</pre>
  *
@@ -56,6 +57,8 @@ public final class VoteCodec {
     private static final byte[] NULL = "null\n".getBytes(StandardCharsets.US_ASCII);
     private static final String AFTER_VALUE = "afterValue";
     private static final String AFTER_NONE = "afterNone";
+    private static final String RESTART = "restart";
+    private static final String FULL = "full";
     private static final JsonShape MESSAGE = new JsonShape(
             "The Paxos message",
             "{\"list\": \"…\", \"key\": \"…\"}",
@@ -73,7 +76,9 @@ public final class VoteCodec {
                     AFTER_NONE,
                     Kind.TEXT));
     private static final JsonShape VOTE = new JsonShape(
-            "The vote", "{\"clock\": \"…\"}", Map.of("clock", Kind.TEXT, "floor", Kind.TEXT, "later", Kind.TEXT));
+            "The vote",
+            "{\"clock\": \"…\"}",
+            Map.of("clock", Kind.TEXT, "floor", Kind.TEXT, "later", Kind.TEXT, RESTART, Kind.TEXT, FULL, Kind.TEXT));
 
     private VoteCodec() {}
 
@@ -171,10 +176,12 @@ public final class VoteCodec {
         for (Vote vote : votes) {
             if (vote instanceof Vote.Granted granted) {
                 long floor = vote instanceof Vote.Promised promised ? promised.floorMillis() : 0;
-                add(
-                        body,
-                        "{\"clock\":\"" + granted.clockMillis() + (floor == 0 ? "" : "\",\"floor\":\"" + floor)
-                                + "\"}\n");
+                add(body, "{\"clock\":\"" + granted.clockMillis() + (floor == 0 ? "" : "\",\"floor\":\"" + floor));
+                if (vote instanceof Vote.State state) {
+                    addFlag(body, RESTART, state.hasRestartPromise());
+                    addFlag(body, FULL, state.isFull());
+                }
+                add(body, "\"}\n");
                 addRecord(body, granted.held());
             } else if (vote instanceof Vote.Rejected rejected) {
                 add(body, "{\"later\":\"" + rejected.highestSeen() + "\"}\nnull\n");
@@ -215,7 +222,9 @@ public final class VoteCodec {
             if (message instanceof Prepare) {
                 return new Vote.Promised(held, clock, head.has("floor") ? Long.parseLong(head.text("floor")) : 0);
             }
-            return message instanceof Proposal ? new Vote.Accepted(clock) : new Vote.State(held, clock);
+            return message instanceof Proposal
+                    ? new Vote.Accepted(clock)
+                    : new Vote.State(held, clock, head.has(RESTART), head.has(FULL));
         } catch (MalformedRecordException | IllegalArgumentException | KvorumException e) {
             return new Vote.Failed(new KvorumException(
                     FailureCode.OUTCOME_UNKNOWN, "The node's response is invalid (" + e.getMessage() + ")"));
@@ -224,6 +233,12 @@ public final class VoteCodec {
 
     private static Record record(byte[] line) throws MalformedRecordException {
         return ResultLines.matches(line, NULL) ? null : RecordCodec.decode(line);
+    }
+
+    private static void addFlag(ByteArrayOutputStream body, String name, boolean isSet) {
+        if (isSet) {
+            add(body, "\",\"" + name + "\":\"");
+        }
     }
 
     private static void addBase(ByteArrayOutputStream body, Base base) {

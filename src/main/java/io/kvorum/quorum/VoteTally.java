@@ -7,6 +7,7 @@ import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,6 +28,12 @@ public final class VoteTally {
 
     /** The acceptors that could not vote, each with the cause. */
     private final Map<String, KvorumException> failures = new LinkedHashMap<>(0);
+
+    /** The acceptors that responded to a read with {@link Vote.State#hasRestartPromise}. */
+    private final List<String> withRestartPromise = new ArrayList<>();
+
+    /** The acceptors that responded to a read with {@link Vote.State#isFull}. */
+    private final List<String> full = new ArrayList<>();
 
     /** The merge of the states in the granted votes; null until the first. */
     private Versioned merged;
@@ -58,6 +65,12 @@ public final class VoteTally {
             responses.recordSuccess(node);
             if (vote instanceof Vote.Promised promised) {
                 promiseFloorMillis = Math.max(promiseFloorMillis, promised.floorMillis());
+            }
+            if (vote instanceof Vote.State state && state.hasRestartPromise()) {
+                withRestartPromise.add(node);
+            }
+            if (vote instanceof Vote.State state && state.isFull()) {
+                full.add(node);
             }
             add(granted.held().map(Record::versioned).orElse(Versioned.empty()));
             if (granted.clockMillis() <= maxPlausibleMillis) {
@@ -128,6 +141,32 @@ public final class VoteTally {
         Sibling last = merged.last();
         boolean expired = last != null && !last.isTombstone() && last.isOver(nowMillis);
         return unanimous && !open && !expired;
+    }
+
+    /**
+     * Whether a read that has reached its quorum may have missed a round whose write can still take effect. A majority
+     * has promised that round, so any majority that has lost no promise shows it.
+     */
+    public boolean mayMissPromise() {
+        return !withRestartPromise.isEmpty() && !isReachedWithout(withRestartPromise);
+    }
+
+    /** Whether a quorum of the acceptors that responded to a read has disk space for a round. */
+    public boolean hasRoomForRound() {
+        return isReachedWithout(full);
+    }
+
+    private boolean isReachedWithout(List<String> excluded) {
+        List<String> granted = grantedBy();
+        return quorum.isReachedBy(node -> granted.contains(node) && !excluded.contains(node));
+    }
+
+    public boolean awaitsVotes() {
+        return !responses.nodesIn(ReplicaResponses.State.PENDING).isEmpty();
+    }
+
+    public boolean isGrantedByAll() {
+        return grantedBy().size() == quorum.nodes().size();
     }
 
     /** Whether an acceptor has rejected the ballot for a higher one, which the next round can exceed. */

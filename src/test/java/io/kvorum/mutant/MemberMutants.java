@@ -52,6 +52,12 @@ final class MemberMutants {
                             "PRECEDENCE.compare(this, other) >= 0",
                             "PRECEDENCE.compare(this, other) <= 0")
                     .caughtBySeed(9, Promise.SERVES_AGAIN),
+            Mutant.of("merge-undoes-departure", "A merge keeps a member that one of the two lists has let go.")
+                    .in(
+                            "cluster/MemberEntry.java",
+                            "PRECEDENCE.compare(this, other) >= 0",
+                            "(status == other.status ? PRECEDENCE.compare(this, other) >= 0 : isMember())")
+                    .caughtBySeed(9, Promise.CHANGES_OF_MEMBERS_STAY),
             Mutant.of("gate-open-before-the-ranges", "A node answers reads of ranges that it has not received.")
                     .in(TRANSFER, "            readGate.close(held, settledEpoch);\n", "")
                     .caughtByTest(

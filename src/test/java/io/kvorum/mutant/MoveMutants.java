@@ -124,7 +124,10 @@ final class MoveMutants {
             Mutant.of(
                             "look-counts-present-replicas-only",
                             "During a move a look needs no majority of the next replicas.")
-                    .in(ROUND, STEP_QUORUM, presentOnlyIf("message instanceof PaxosMessage.Read"))
+                    .in(
+                            "replication/paxos/ReadPhase.java",
+                            "collect(majority,",
+                            "collect(new Quorum(majority.replicas(), majority.required()),")
                     .caughtByTest(REQUESTS + "linearizable_read_needs_a_majority_of_the_next_replicas", ONE_STEP),
             Mutant.of(
                             "reservation-counts-present-replicas-only",

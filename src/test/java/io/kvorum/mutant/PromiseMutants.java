@@ -8,6 +8,9 @@ final class PromiseMutants {
     private static final String ACCEPTOR = "storage/engine/DurableAcceptor.java";
     private static final String STORE = "storage.engine.UnsyncedPromisesTest";
     private static final String SCHEDULES = "sim.moves.UnsyncedPromiseSchedulesTest";
+    private static final String READ = "replication/paxos/ReadPhase.java";
+    private static final String RESTARTS = "sim.moves.RestartPromiseSchedulesTest";
+    private static final String FAULTS = "sim.moves.PromiseFaultSchedulesTest";
 
     static final List<Mutant> ALL = List.of(
             Mutant.of("promise-beyond-horizon", "A promise above the horizon is not synced.")
@@ -24,16 +27,36 @@ final class PromiseMutants {
                     .caughtByTest(STORE, "a crash must fall between two competing rounds"),
             Mutant.of("no-restart-promise", "A start ignores the horizon.")
                     .in(PROMISES, "raiseRestartPromise(horizon.millis());", "")
-                    .caughtByTest(STORE, "a crash must fall between two competing rounds"),
+                    .caughtByTest(FAULTS, "a crash must fall between two competing rounds"),
             Mutant.of("stop-forgets-restart-promise", "A clean stop forgets the restart promise.")
                     .in(PROMISES, "horizon.save(boundMillis(), failure", "horizon.save(0, failure")
                     .caughtByTest(STORE, "a crash must fall between two competing rounds"),
             Mutant.of("vote-ignores-unsynced-promise", "A vote heeds only the promise in the record.")
                     .in(ACCEPTOR, "Acceptor.breaks(message, after.promised(), promised)", "false")
-                    .caughtByTest(STORE, "two rounds must compete"),
+                    .caughtByTest(FAULTS, "two rounds must compete"),
             Mutant.of("read-misses-unsynced-promise", "A linearizable read sees only the promise in the record.")
                     .in(ACCEPTOR, "stored.map(this::asReported)", "stored")
                     .caughtByTest(STORE, "the history stays linearizable"),
+            Mutant.of("read-misses-restart-promise", "A linearizable read does not see the restart promise.")
+                    .in(ACCEPTOR, "wallMillis, hasRestartPromise,", "wallMillis, false,")
+                    .caughtByTest(RESTARTS, "the history stays linearizable"),
+            Mutant.of("agreement-hides-restart-promise", "A read skips its round whenever all replicas agree.")
+                    .in(READ, "(votes.hasRoomForRound() || !(isPlain", "(!(isPlain")
+                    .caughtByTest(RESTARTS, "the history stays linearizable"),
+            Mutant.of(
+                            "full-disk-hides-restart-promise",
+                            "On full disks, a linearizable read ignores an absent replica.")
+                    .in(READ, "votes.isGrantedByAll()", "true")
+                    .caughtByTest(RESTARTS, "the history stays linearizable"),
+            Mutant.of("restart-promise-blocks-full-reads", "After a crash, reads need a round even on full disks.")
+                    .in(ACCEPTOR, "capacity.isDiskFull()", "false")
+                    .caughtByTest(RESTARTS, "requests may fail during faults"),
+            Mutant.of("one-crash-costs-rounds", "A read does not wait for a majority without a restart promise.")
+                    .in(READ, "votes.awaitsVotes()", "false")
+                    .caughtByTest(RESTARTS, "it only costs time"),
+            Mutant.of("restart-promise-blocks-purge", "The floor never rises to the restart promise.")
+                    .in("replication/purge/ReservedRecords.java", "restartMillis <= highestMillis", "false")
+                    .caughtByTest(RESTARTS, "simulated tombstones are soon purged anyway"),
             Mutant.of("copy-ignores-unsynced-promise", "A copy heeds only the promise in the record.")
                     .in("paxos/Acceptor.java", "return areBelow &&", "return false &&")
                     .caughtByTest(STORE, "a crash must fall between two competing rounds"),
@@ -53,18 +76,18 @@ final class PromiseMutants {
                             "storage/engine/Appender.java",
                             "pending.clear();",
                             "pending.clear(); unsynced.copy().keySet().forEach(unsynced::remove);")
-                    .caughtByTest(STORE, "the disk must fill between two competing rounds"),
+                    .caughtByTest(FAULTS, "the disk must fill between two competing rounds"),
             Mutant.of("purge-under-unsynced-promise", "A key with an unsynced promise is purged.")
                     .in("storage/engine/Appender.java", " || unsynced.contains(key)", "")
-                    .caughtByTest(STORE, "a round must begin during the purge"),
+                    .caughtByTest(FAULTS, "a round must begin during the purge"),
             Mutant.of(
                             "purge-under-restart-promise",
                             "A reserved key is purged while the floor is below the restart promise.")
                     .in(
                             "replication/purge/ReservedRecords.java",
-                            "engine.unsyncedPromises().restartMillis() <= sinceMillis",
+                            "engine.unsyncedPromises().restartMillis() <= floorMillis",
                             "true")
-                    .caughtByTest(STORE, "a round must begin during the purge"),
+                    .caughtByTest(FAULTS, "a round must begin during the purge"),
             Mutant.of(
                             "tombstone-purge-under-restart-promise",
                             "A reserved tombstone is purged under a recent restart promise.")
@@ -74,7 +97,7 @@ final class PromiseMutants {
                             "handover-omits-unsynced-promises",
                             "The bound for a transfer or a stop omits the promises in memory.")
                     .in(PROMISES, "ballot -> ballot.millis() + 1", "ballot -> 0")
-                    .caughtByTest(STORE, "a replica must change while a promise is lost"),
+                    .caughtByTest(FAULTS, "a replica must change while a promise is lost"),
             Mutant.of("move-inherits-no-promises", "A range transfer brings no restart promise.")
                     .in("node/coordinator/CoordinatorService.java", ".compose(storage::inheritPromises)", "")
                     .caughtByTest(SCHEDULES, "a replica must change while a promise is lost"),
@@ -83,7 +106,7 @@ final class PromiseMutants {
                     .caughtByTest(SCHEDULES, "a replica must change while a promise is lost"),
             Mutant.of("reported-promise-not-repaired", "Read repair skips a replica that only reports its promise.")
                     .in("replication/paxos/PaxosReadRepair.java", "isOpen ? responded", "false ? responded")
-                    .caughtByTest(SCHEDULES, "the restarted replica must respond last"),
+                    .caughtByTest(SCHEDULES, "the replica with the promise must respond last"),
             Mutant.of("unsynced-promises-below-level", "Promises are not synced although older builds may run.")
                     .in(
                             "node/coordinator/ClusterVoters.java",

@@ -4,7 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.StorageMessages.Slice;
+import io.kvorum.paxos.PaxosMessage;
+import io.kvorum.paxos.Vote;
 import io.kvorum.protocol.TransferCodec;
+import io.kvorum.protocol.VoteCodec;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.storage.StorageRig;
 import io.kvorum.storage.metadata.PromiseHorizon;
@@ -12,9 +15,11 @@ import io.kvorum.storage.metadata.PurgeHorizon;
 import io.kvorum.storage.metadata.SyncMark;
 import io.kvorum.testing.FaultyDisk;
 import io.kvorum.version.MalformedRecordException;
+import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,6 +39,17 @@ class Level8FormsTest {
 
         assertThat(rig.disk.files().get(name)).asString(UTF_8).isEqualTo(line);
         assertThat(PromiseHorizon.recover(pinned, rig.clock, 0, rig::notice)).isEqualTo(MILLIS);
+    }
+
+    @Test
+    void the_flags_in_the_response_to_a_read() {
+        String lines = "{\"clock\":\"7\",\"restart\":\"\",\"full\":\"\"}\nnull\n";
+        Vote state = new Vote.State(Optional.empty(), 7, true, true);
+        List<PaxosMessage> read = List.of(new PaxosMessage.Read("0.1", "key"));
+
+        assertThat(VoteCodec.encodeAnswer(List.of(state))).asString(UTF_8).isEqualTo(lines);
+        assertThat(VoteCodec.decodeAnswer(Buffer.buffer(lines), read).get(0).result())
+                .isEqualTo(state);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.kvorum.replication.paxos;
 
-import io.kvorum.paxos.PaxosMessage;
 import io.kvorum.paxos.PaxosMessage.Accept;
 import io.kvorum.paxos.PaxosMessage.Prepare;
 import io.kvorum.quorum.QuorumLevel;
@@ -61,14 +60,14 @@ final class Proposer {
         this.acceptors = new AcceptorCalls(key, change, this.w, deadlineNanos, context);
     }
 
-    /** Reads a majority without a round. With {@code repairs}, replicas that turn out to be stale get a read repair. */
-    Future<Learned> read(boolean repairs) {
+    /** Reads a majority without a round. A client's plain read also repairs the replicas that turn out to be stale. */
+    Future<Learned> read(boolean isPlain) {
         return acceptors.start(HybridTimestamp.ZERO, () -> {
-            if (repairs) {
+            if (isPlain) {
                 acceptors.observeVotes(
                         new PaxosReadRepair(key, acceptors.electorate().nodes(), deadlineNanos, context)::heard);
             }
-            read(votes -> learn(votes.merged(), votes, isChosen(votes)));
+            read(isPlain, votes -> learn(votes.merged(), votes, isChosen(votes, isPlain)));
         });
     }
 
@@ -93,9 +92,8 @@ final class Proposer {
         return acceptors.start(HybridTimestamp.ZERO, this::prepare).map(Learned::state);
     }
 
-    private void read(Consumer<VoteTally> then) {
-        PaxosMessage read = new PaxosMessage.Read(acceptors.voterList(), key);
-        acceptors.broadcast(read, QuorumSpec::majority, () -> read(then), votes -> {
+    private void read(boolean isPlain, Consumer<VoteTally> then) {
+        new ReadPhase(acceptors, context.ports().scheduler(), isPlain).start(key, () -> read(isPlain, then), votes -> {
             context.ballots().observe(votes.merged().latest());
             then.accept(votes);
         });
@@ -103,8 +101,8 @@ final class Proposer {
 
     /** A request that leaves a chosen state as it is needs no round. */
     private void readBeforePrepare() {
-        read(votes -> {
-            if (isChosen(votes) && !change.changes(votes.merged().last())) {
+        read(false, votes -> {
+            if (isChosen(votes, false) && !change.changes(votes.merged().last())) {
                 learn(votes.merged(), votes, true);
             } else {
                 acceptors.attempt(this::prepare);
@@ -164,7 +162,10 @@ final class Proposer {
      * Whether a read has found a chosen state. A record without a promise must also be on W replicas, or a new replica
      * may never receive it, and a majority proves that only if W is no larger.
      */
-    private boolean isChosen(VoteTally votes) {
+    private boolean isChosen(VoteTally votes, boolean isPlain) {
+        if (ReadPhase.needsRound(votes, isPlain)) {
+            return false;
+        }
         Versioned held = votes.merged();
         Layout layout = acceptors.electorate().layout();
         boolean isOnW = isWMetByMajority(layout) && (!layout.isMoving() || isWMetByMajority(layout.next()));

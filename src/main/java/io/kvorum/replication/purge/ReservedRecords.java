@@ -63,26 +63,37 @@ public final class ReservedRecords {
             return Future.succeededFuture();
         }
         Promise<Void> raised = Promise.promise();
-        engine.acceptor().raisePromiseFloor(request.floorMillis(), failure -> raised.complete(null, failure));
-        return raised.future().map(durable -> old.awaitsSnapshot() ? null : answers(request));
+        long floorMillis = Math.max(request.floorMillis(), floorForRestartPromise());
+        engine.acceptor().raisePromiseFloor(floorMillis, failure -> raised.complete(null, failure));
+        return raised.future().map(durable -> old.awaitsSnapshot() ? null : answers(request, floorMillis));
     }
 
-    private List<Boolean> answers(ReservedPurgeRequest request) {
+    /**
+     * The floor that covers the restart promise, or 0 while that is too recent. A request's floor covers only the
+     * records, so by itself it would never free the keys from before a crash.
+     */
+    private long floorForRestartPromise() {
+        long restartMillis = engine.unsyncedPromises().restartMillis();
+        long highestMillis = retention.highestFloorMillis(retention.purgeableMillis(clock.wallMillis()));
+        return restartMillis <= highestMillis ? restartMillis : 0;
+    }
+
+    private List<Boolean> answers(ReservedPurgeRequest request, long floorMillis) {
         List<Boolean> answers = new ArrayList<>(request.keys().size());
         for (String key : request.keys()) {
             StoredRecord held = engine.find(key);
-            boolean unused =
-                    !engine.appender().isPending(key) && (held == null || isUnused(held, request.floorMillis()));
+            boolean unused = !engine.appender().isPending(key)
+                    && (held == null || isUnused(held, request.floorMillis(), floorMillis));
 
             answers.add(unused && (!request.remove() || (held != null && engine.remove(key, held.digest()))));
         }
         return answers;
     }
 
-    private boolean isUnused(StoredRecord held, long sinceMillis) {
+    private boolean isUnused(StoredRecord held, long sinceMillis, long floorMillis) {
         Versioned state = held.record().versioned();
         return ReservedKeys.unusedSinceMillis(state) <= sinceMillis
-                && engine.unsyncedPromises().restartMillis() <= sinceMillis
+                && engine.unsyncedPromises().restartMillis() <= floorMillis
                 && (!state.wasWritten()
                         || old.isWitnessed(held.key(), state.latest().millis()));
     }

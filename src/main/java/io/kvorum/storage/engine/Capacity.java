@@ -63,6 +63,11 @@ public final class Capacity {
         guards.space().require(wal.pendingBytes(), addsValue);
     }
 
+    /** Whether the disk has at most its reserve left, which is meant for deletes. */
+    boolean isDiskFull() {
+        return guards.space().lacksRoomFor(wal.pendingBytes());
+    }
+
     /**
      * Checks that the store can take a record, and returns the heap bytes that the record uses while it waits for the
      * disk.

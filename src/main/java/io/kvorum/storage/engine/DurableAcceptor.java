@@ -66,14 +66,20 @@ public final class DurableAcceptor {
         state.requireOpen();
         // Under the other policies, no promise waits for an fsync anyway.
         boolean maySkipSync = allowsUnsynced && fsync == FsyncPolicy.ALWAYS;
-        return capacity.withRefusalDetails(() -> decide(message, wallMillis, maySkipSync));
+        return capacity.withRefusalDetails(() -> message instanceof PaxosMessage.Read
+                ? new PendingVote(read(message.key(), wallMillis, allowsUnsynced), 0)
+                : decide(message, wallMillis, maySkipSync));
+    }
+
+    private Vote.State read(String key, long wallMillis, boolean allowsUnsynced) {
+        Optional<Record> stored = Optional.ofNullable(store.get(key));
+        Optional<Record> reported = stored.map(this::asReported);
+        Versioned held = reported.map(Record::versioned).orElse(Versioned.empty());
+        boolean hasRestartPromise = held.isReserved() && unsynced.of(key).compareTo(held.latest()) > 0;
+        return new Vote.State(reported, wallMillis, hasRestartPromise, allowsUnsynced && capacity.isDiskFull());
     }
 
     private PendingVote decide(PaxosMessage message, long wallMillis, boolean maySkipSync) {
-        if (message instanceof PaxosMessage.Read) {
-            Optional<Record> stored = Optional.ofNullable(store.get(message.key()));
-            return new PendingVote(new Vote.State(stored.map(this::asReported), wallMillis), 0);
-        }
         Record held = appender.newest(message.key());
         Acceptor acceptor = new Acceptor(Optional.ofNullable(held), promiseFloor.millis(), wallMillis);
         Acceptor.Decision decision = message instanceof Proposal proposal
@@ -118,7 +124,7 @@ public final class DurableAcceptor {
         // Replicas drop an expired value without a round, although the round of a lost promise may have renewed it.
         Sibling last = held.last();
         boolean wasDropped = last != null && last.isTombstone() && last.expiresMillis() != Expiry.NEVER_MILLIS;
-        HybridTimestamp promised = wasDropped ? unsynced.of(stored.key()) : unsynced.reported(stored.key());
+        HybridTimestamp promised = wasDropped ? unsynced.of(stored.key()) : unsynced.inMemory(stored.key());
         return held.isReserved() && promised.compareTo(held.latest()) > 0
                 ? Record.of(stored.key(), held.promising(promised))
                 : stored;

@@ -9,7 +9,6 @@ import io.kvorum.version.Record;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -25,16 +24,10 @@ public final class UnsyncedPromises {
     /** Further promises are synced. */
     private static final int MAX_KEYS = 1_024;
 
-    /** How long reads report a recovered or inherited restart promise. That costs each key a round, so it cannot last. */
-    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
-
     private final PromiseHorizon horizon;
     private final Clock clock;
     private final long maxSkewMillis;
     private final Consumer<String> notices;
-
-    /** Null until the first read under the present restart promise, because the node may be unable to vote for long. */
-    private Long reportUntilNanos;
 
     /** Each ballot is below the durable horizon, and above the promise in its key's stored record, which is reserved. */
     private final Map<String, HybridTimestamp> ballots = new LinkedHashMap<>();
@@ -55,7 +48,6 @@ public final class UnsyncedPromises {
             return;
         }
         restartMillis = millis;
-        reportUntilNanos = null;
         if (millis > clock.wallMillis() + AHEAD_MILLIS + maxSkewMillis) {
             notices.accept("This node's clock is behind, or clocks were ahead when a node crashed. Until "
                     + Instant.ofEpochMilli(millis) + ", conditional writes may get that timestamp, and their deleted"
@@ -68,18 +60,8 @@ public final class UnsyncedPromises {
         return inMemory(key).max(HybridTimestamp.ofMillis(restartMillis));
     }
 
-    /**
-     * The part of {@link #of} that a linearizable read sees. An open promise makes the read run a round, which settles
-     * whether a write of unknown outcome counts.
-     */
-    HybridTimestamp reported(String key) {
-        if (reportUntilNanos == null) {
-            reportUntilNanos = clock.nanoTime() + REPORT_NANOS;
-        }
-        return clock.nanoTime() - reportUntilNanos < 0 ? of(key) : inMemory(key);
-    }
-
-    private HybridTimestamp inMemory(String key) {
+    /** The part of {@link #of} that a round is known to have asked for. */
+    HybridTimestamp inMemory(String key) {
         return ballots.getOrDefault(key, HybridTimestamp.ZERO);
     }
 

@@ -337,7 +337,7 @@ public final class SimClient {
             cluster.time().schedule(500_000, () -> completeOnce.accept(refused));
             return;
         }
-        cluster.time().schedule((SimSettings.TIMEOUT_MILLIS + GIVE_UP_GRACE_MILLIS) * 1_000_000, () -> {
+        cluster.time().schedule((timeoutMillis(message, startNanos) + GIVE_UP_GRACE_MILLIS) * 1_000_000, () -> {
             if (!completed[0] && node.process() == incarnation && !node.wasPausedSince(startNanos)) {
                 cluster.reportViolation(new Violation(
                         Promise.REQUESTS_END, node.id() + " left " + message + " of " + name + " without an answer"));
@@ -346,7 +346,7 @@ public final class SimClient {
         });
         node.receive(
                 message,
-                SimSettings.TIMEOUT_MILLIS,
+                timeoutMillis(message, startNanos),
                 response -> {
                     requireWithinDeadline(node, message, startNanos);
                     if (isRefusedToForwarder(message, response.cause())) {
@@ -437,9 +437,17 @@ public final class SimClient {
         }
     }
 
+    /** The default timeout, unless a script has given its write a later deadline. */
+    private static long timeoutMillis(BusMessage<?> message, long startNanos) {
+        return message instanceof CoordinatorMessages.Write write
+                ? Math.max(SimSettings.TIMEOUT_MILLIS, (write.request().deadlineNanos() - startNanos) / 1_000_000)
+                : SimSettings.TIMEOUT_MILLIS;
+    }
+
     private void requireWithinDeadline(SimNode node, BusMessage<?> message, long startNanos) {
         long tookMillis = (cluster.time().nowNanos() - startNanos) / 1_000_000;
-        if (tookMillis > SimSettings.TIMEOUT_MILLIS + DEADLINE_GRACE_MILLIS && !node.wasPausedSince(startNanos)) {
+        if (tookMillis > timeoutMillis(message, startNanos) + DEADLINE_GRACE_MILLIS
+                && !node.wasPausedSince(startNanos)) {
             cluster.reportViolation(new Violation(
                     Promise.REQUESTS_END, node.id() + " took " + tookMillis + " ms for " + message + " of " + name));
         }

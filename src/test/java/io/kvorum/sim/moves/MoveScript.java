@@ -69,7 +69,7 @@ public final class MoveScript {
     /** The configuration for each node's next start. */
     private final List<JsonObject> configs = new ArrayList<>();
 
-    private final List<Runnable> heldCalls = new ArrayList<>();
+    private final List<HeldCall> heldCalls = new ArrayList<>();
     /** The kinds of all calls since the last {@link #requestMoveTo}, in order. */
     private final List<String> callKinds = new ArrayList<>();
 
@@ -79,6 +79,8 @@ public final class MoveScript {
     private long requestedAtVersion;
     /** Counts the injected writes, to give each its own actor. */
     private int injectedWrites;
+
+    private record HeldCall(String text, Runnable send) {}
 
     /** The stages of a move, in order. */
     enum Stage {
@@ -159,7 +161,8 @@ public final class MoveScript {
         String kind = kind(call);
         String text = (from + ">" + cluster.nodeAt(call.address()).id()).replace("node", "") + " " + kind;
         callKinds.add(kind);
-        return dropPattern.matcher(text).matches() || (holdPattern.matcher(text).matches() && heldCalls.add(send));
+        return dropPattern.matcher(text).matches()
+                || (holdPattern.matcher(text).matches() && heldCalls.add(new HeldCall(text, send)));
     }
 
     /**
@@ -297,8 +300,21 @@ public final class MoveScript {
     /** Delivers the held calls, and stops holding. */
     public void release() {
         hold("");
-        heldCalls.forEach(Runnable::run);
+        heldCalls.forEach(call -> call.send().run());
         heldCalls.clear();
+    }
+
+    boolean holds(String pattern) {
+        return heldCalls.stream().anyMatch(call -> call.text().matches(pattern));
+    }
+
+    /** Delivers the held calls that match, of which there must be some, and keeps holding later ones. */
+    void deliver(String pattern) {
+        List<HeldCall> matching =
+                heldCalls.stream().filter(call -> call.text().matches(pattern)).toList();
+        assertThat(matching).as("held calls like %s", pattern).isNotEmpty();
+        heldCalls.removeAll(matching);
+        matching.forEach(call -> call.send().run());
     }
 
     /** Requests a layout change, and returns "ok", or the failure's code and detail. */

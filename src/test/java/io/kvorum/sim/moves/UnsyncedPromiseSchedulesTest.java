@@ -95,9 +95,9 @@ class UnsyncedPromiseSchedulesTest {
     void read_repair_leaves_the_replicas_alike_although_one_only_reports_its_promise() {
         script = MoveScript.of(3);
         addTwice("key");
-        script.crash(3);
-        script.start(3);
-        script.advance(3_000);
+        ballot = HybridTimestamp.ofMillis(script.node(3).clock().wallMillis());
+        assertThat(prepare(3, "key")).isInstanceOf(Vote.Promised.class);
+        script.advance(150);
 
         script.hold("1>3 look");
         assertThat(script.client().get(1, "key")).isEqualTo("2");

@@ -62,7 +62,7 @@ public final class RegisterClient {
     }
 
     /** Sends one operation. The timeout applies to writes; reads always use the default. */
-    void call(
+    public void call(
             SimNode node,
             String key,
             RegisterOperation operation,

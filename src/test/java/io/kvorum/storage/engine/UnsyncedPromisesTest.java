@@ -107,6 +107,10 @@ class UnsyncedPromisesTest {
         return state.held().orElseThrow().versioned().promised();
     }
 
+    private boolean reportsRestartPromise(String key) {
+        return ((Vote.State) vote(new PaxosMessage.Read("", key)).vote()).hasRestartPromise();
+    }
+
     private void advance(long millis) {
         rig.clock.advanceMillis(millis);
         rig.runUntilIdle();
@@ -200,15 +204,17 @@ class UnsyncedPromisesTest {
 
         assertThat(storedPromise("plain")).isEqualTo(HybridTimestamp.ZERO);
         assertThat(reportedPromise("plain")).isEqualTo(HybridTimestamp.ZERO);
+        assertThat(reportsRestartPromise("plain")).isFalse();
     }
 
     @Test
-    void reads_see_the_restart_promise_for_ten_seconds_from_the_first() {
+    void reads_see_the_restart_promise_until_a_round_exceeds_it() {
         losePower();
-        advance(60_000);
-        assertThat(reportedPromise(KEY)).isEqualTo(at(HORIZON));
-        advance(10_000);
-        assertThat(reportedPromise(KEY)).isEqualTo(at(0));
+        assertThat(reportsRestartPromise(KEY)).isTrue();
+        advance(86_400_000);
+        assertThat(reportsRestartPromise(KEY)).isTrue();
+        accept(round(KEY, HORIZON + 1));
+        assertThat(reportsRestartPromise(KEY)).isFalse();
     }
 
     @Test
@@ -221,7 +227,6 @@ class UnsyncedPromisesTest {
         Versioned chosen = lease.afterRound(at(5), lease.last());
         accept(Record.of("lease", chosen));
         losePower();
-        assertThat(reportedPromise(KEY)).isEqualTo(at(HORIZON));
         advance(60_000);
 
         rig.engine.appender().receive(Record.of("lease", ReservedKeys.withoutValue(chosen)));
@@ -345,12 +350,12 @@ class UnsyncedPromisesTest {
 
     @Test
     void a_restart_promise_far_in_the_future_is_reported_and_blocks_no_round() {
-        assertThat(reportedPromise(KEY)).isEqualTo(at(0));
+        assertThat(reportsRestartPromise(KEY)).isFalse();
         advance(60_000);
         rig.engine.acceptor().inherit(at(86_400_000).millis(), failure -> {});
 
         assertThat(rig.notices).anyMatch(notice -> notice.contains("are not purged"));
-        assertThat(reportedPromise(KEY)).isEqualTo(at(86_400_000));
+        assertThat(reportsRestartPromise(KEY)).isTrue();
         assertThat(accept(round(KEY, 86_400_001))).isInstanceOf(Vote.Accepted.class);
     }
 

@@ -1,0 +1,72 @@
+package io.kvorum.replication.paxos;
+
+import io.kvorum.paxos.PaxosMessage;
+import io.kvorum.port.Scheduler;
+import io.kvorum.quorum.Quorum;
+import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.quorum.Verdict;
+import io.kvorum.quorum.VoteTally;
+import io.vertx.core.Promise;
+import java.util.function.Consumer;
+
+/**
+ * One attempt of a {@link Proposer} to read a majority without a round.
+ *
+ * <p>A read settles whether a write of unknown outcome counts, because that write's open promise makes it run a round.
+ * An acceptor with a restart promise may have lost such a promise for any key. A round for each key would be costly, so
+ * the read waits briefly for a majority without those acceptors. Used once, on the coordinator's loop.
+ */
+final class ReadPhase {
+    /** About as long as the round that the wait may save. That round also spares the key's later reads the wait. */
+    private static final long WAIT_MILLIS = 10;
+
+    /** The wait if the round would probably fail for lack of disk space. Long enough for a replica in another region. */
+    private static final long FULL_WAIT_MILLIS = 200;
+
+    private final AcceptorCalls acceptors;
+    private final Scheduler scheduler;
+
+    /** Whether the client asked for a plain read, and the key turned out to be reserved. */
+    private final boolean isPlain;
+
+    /** Completes when no further vote is worth waiting for. */
+    private final Promise<VoteTally> enough = Promise.promise();
+
+    ReadPhase(AcceptorCalls acceptors, Scheduler scheduler, boolean isPlain) {
+        this.acceptors = acceptors;
+        this.scheduler = scheduler;
+        this.isPlain = isPlain;
+    }
+
+    /** Like {@link AcceptorCalls#broadcast}. */
+    void start(String key, Runnable retry, Consumer<VoteTally> granted) {
+        PaxosMessage read = new PaxosMessage.Read(acceptors.voterList(), key);
+        Quorum majority = acceptors.electorate().layout().quorum(key, QuorumSpec::majority);
+        enough.future().onSuccess(votes -> acceptors.guarded(() -> acceptors.judge(read, votes, retry, granted)));
+        acceptors.collect(majority, node -> acceptors.send(node, read), this::counted);
+    }
+
+    private void counted(VoteTally votes) {
+        if (votes.verdict() == Verdict.PENDING) {
+            return;
+        }
+        boolean mayBeSpared = votes.verdict() == Verdict.REACHED
+                && votes.mayMissPromise()
+                && votes.isReadableWithoutWriteBack()
+                && votes.awaitsVotes();
+        if (!mayBeSpared) {
+            enough.tryComplete(votes);
+        } else {
+            long waitMillis = isPlain || votes.hasRoomForRound() ? WAIT_MILLIS : FULL_WAIT_MILLIS;
+            scheduler.after(waitMillis, () -> enough.tryComplete(votes));
+        }
+    }
+
+    /**
+     * Whether a lost promise may call for a round. Agreement of all acceptors does not rule that out, since the write
+     * may still be in transit. But full disks must serve reads, so there it has to do, as a majority does for a plain read.
+     */
+    static boolean needsRound(VoteTally votes, boolean isPlain) {
+        return votes.mayMissPromise() && (votes.hasRoomForRound() || !(isPlain || votes.isGrantedByAll()));
+    }
+}
