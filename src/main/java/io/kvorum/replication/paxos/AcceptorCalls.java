@@ -16,8 +16,10 @@ import io.kvorum.replication.paxos.voters.VoteGate;
 import io.kvorum.request.Waits;
 import io.kvorum.text.ListFormat;
 import io.kvorum.version.HybridTimestamp;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.VertxException;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -25,10 +27,13 @@ import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
 /**
- * The calls of one {@link Proposer} to the acceptors of its key. This class sends a message to all of them, tallies the
- * votes, backs off after a failure, and gives up at the deadline. Used on the coordinator's loop.
+ * The calls of one {@link Proposer} to the acceptors of its key. Each phase is a future of its votes, which the
+ * proposer composes. This class backs off after a failed phase, and gives up at the deadline. Used on the coordinator's loop.
  */
 final class AcceptorCalls {
+    /** The failure of a phase that a later attempt may pass. It never reaches a client. */
+    private static final Throwable NO_QUORUM = new VertxException("Too few acceptors granted the phase", true);
+
     private final String key;
     private final Change change;
     private final ToIntFunction<QuorumSpec> w;
@@ -131,11 +136,35 @@ final class AcceptorCalls {
         observer = votes;
     }
 
-    /** Sends the message to all acceptors. Calls {@code granted} once enough agree, or else {@code retry} after a pause. */
-    void broadcast(
-            PaxosMessage message, ToIntFunction<QuorumSpec> required, Runnable retry, Consumer<VoteTally> granted) {
+    /** Passes on the result of these phases. If one of them misses its quorum, {@code retry} runs after a pause. */
+    <T> void continueOrRetry(Future<T> phases, Consumer<T> next, Runnable retry) {
+        phases.onComplete((value, failure) -> guarded(() -> {
+            if (failure == null) {
+                next.accept(value);
+            } else if (NO_QUORUM.equals(failure)) {
+                retryLater(retry);
+            } else {
+                decision.tryFail(failure);
+            }
+        }));
+    }
+
+    /** Runs a phase that sends the same message to all acceptors. */
+    Future<VoteTally> broadcast(PaxosMessage message, ToIntFunction<QuorumSpec> required) {
         Quorum quorum = electorate.layout().quorum(key, required);
-        collect(quorum, node -> send(node, message), votes -> judge(message, votes, retry, granted));
+        return runPhase(message, quorum, node -> send(node, message));
+    }
+
+    /** Yields the votes once the quorum has granted the message, and fails as soon as waiting for that is futile. */
+    Future<VoteTally> runPhase(PaxosMessage message, Quorum quorum, Function<String, Future<Vote>> ask) {
+        Promise<VoteTally> granted = Promise.promise();
+        collect(quorum, ask, votes -> {
+            // After one rejection the others could still promise, but a higher ballot costs less than that wait.
+            if (votes.verdict() != Verdict.PENDING || (message instanceof Prepare && votes.isOvertaken())) {
+                granted.handle(endPhase(message, votes));
+            }
+        });
+        return granted.future();
     }
 
     /** Begins a phase: asks each node of the quorum, and calls {@code counted} after each vote until the phase ends. */
@@ -191,32 +220,25 @@ final class AcceptorCalls {
         }
     }
 
-    /** Ends the phase if the votes so far decide it. */
-    void judge(PaxosMessage message, VoteTally votes, Runnable retry, Consumer<VoteTally> granted) {
+    /** Ends the phase with these votes, which succeeds if they reach its quorum. */
+    AsyncResult<VoteTally> endPhase(PaxosMessage message, VoteTally votes) {
+        phase++;
         if (votes.verdict() == Verdict.REACHED) {
-            phase++;
-            granted.accept(votes);
-            return;
+            return Future.succeededFuture(votes);
         }
-        // After one rejection the others could still promise, but a higher ballot costs less than the wait for them.
-        if (votes.verdict() == Verdict.IMPOSSIBLE || (message instanceof Prepare && votes.isOvertaken())) {
-            phase++;
-            if (!(message instanceof PaxosMessage.Read)) {
-                ports.listener().roundEnded(false);
-            }
-            change.waitFor(votes.isOvertaken() ? Waits.Cause.KEY : Waits.Cause.PEER);
-            minBallot = minBallot.max(votes.ballotToExceed());
-            votes.decisiveFailure(ReplicaFailures::isFull).ifPresentOrElse(this::giveUpAsFull, () -> retryLater(retry));
+        if (!(message instanceof PaxosMessage.Read)) {
+            ports.listener().roundEnded(false);
         }
+        change.waitFor(votes.isOvertaken() ? Waits.Cause.KEY : Waits.Cause.PEER);
+        minBallot = minBallot.max(votes.ballotToExceed());
+        return Future.failedFuture(votes.decisiveFailure(ReplicaFailures::isFull)
+                .map(this::fullFailure)
+                .orElse(NO_QUORUM));
     }
 
-    private void giveUpAsFull(KvorumException full) {
-        if (isAlone() && isFirstRound()) {
-            // The refusal is definite, because no network could have delivered the proposal a second time.
-            decision.tryFail(full);
-        } else {
-            giveUp(full);
-        }
+    /** A lone acceptor's first refusal is definite, because no network could have delivered the proposal twice. */
+    private Throwable fullFailure(KvorumException full) {
+        return isAlone() && isFirstRound() ? full : clientFailure(full);
     }
 
     private boolean isAlone() {

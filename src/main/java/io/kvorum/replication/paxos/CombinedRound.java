@@ -8,6 +8,7 @@ import io.kvorum.paxos.Vote;
 import io.kvorum.port.Scheduler;
 import io.kvorum.quorum.Quorum;
 import io.kvorum.quorum.Verdict;
+import io.kvorum.quorum.VoteTally;
 import io.kvorum.request.Waits;
 import io.kvorum.version.Record;
 import io.kvorum.version.Versioned;
@@ -74,15 +75,19 @@ final class CombinedRound {
 
     private void propose(Versioned proposed, Base base) {
         Accept accept = new Accept(acceptors.voterList(), Record.of(key, proposed));
-        acceptors.collect(
+        Future<VoteTally> accepting = acceptors.runPhase(
+                accept,
                 acceptors.writeQuorum(),
                 node -> node.equals(self)
                         ? sendOncePromised(node, accept).onSuccess(ownVote::complete)
-                        : sendCombined(node, accept, base),
-                votes -> acceptors.judge(accept, votes, fallback, accepted -> {
+                        : sendCombined(node, accept, base));
+        acceptors.continueOrRetry(
+                accepting,
+                accepted -> {
                     keepTurnUntilStoredHere();
-                    proposer.chosen(proposed, accepted);
-                }));
+                    acceptors.complete(proposer.chosen(proposed, accepted));
+                },
+                fallback);
     }
 
     private Future<Vote> sendCombined(String node, Accept accept, Base base) {

@@ -16,7 +16,6 @@ import io.kvorum.version.Record;
 import io.kvorum.version.ReservedKeys;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
-import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 
 /**
@@ -67,7 +66,7 @@ final class Proposer {
                 acceptors.observeVotes(
                         new PaxosReadRepair(key, acceptors.electorate().nodes(), deadlineNanos, context)::heard);
             }
-            read(isPlain, votes -> learn(votes.merged(), votes, isChosen(votes, isPlain)));
+            readWithoutRound(isPlain);
         });
     }
 
@@ -82,58 +81,69 @@ final class Proposer {
         if (!change.changes(localState.last())) {
             first = this::readBeforePrepare;
         } else {
-            first = ReservedKeys.holdsPlainWrite(localState) ? this::prepare : this::combineOrPrepare;
+            first = ReservedKeys.holdsPlainWrite(localState) ? this::runRound : this::combineOrPrepare;
         }
         return acceptors.start(above, first).map(Learned::state);
     }
 
     /** Runs a round even if a majority agrees on the state, because the other acceptors may have promised more. */
     Future<ReadAnswer> rewrite() {
-        return acceptors.start(HybridTimestamp.ZERO, this::prepare).map(Learned::state);
+        return acceptors.start(HybridTimestamp.ZERO, this::runRound).map(Learned::state);
     }
 
-    private void read(boolean isPlain, Consumer<VoteTally> then) {
-        new ReadPhase(acceptors, context.ports().scheduler(), isPlain).start(key, () -> read(isPlain, then), votes -> {
-            context.ballots().observe(votes.merged().latest());
-            then.accept(votes);
-        });
+    private void readWithoutRound(boolean isPlain) {
+        Future<Learned> reading =
+                readMajority(isPlain).map(votes -> learned(votes.merged(), votes, isChosen(votes, isPlain)));
+        acceptors.continueOrRetry(reading, acceptors::complete, () -> readWithoutRound(isPlain));
+    }
+
+    private Future<VoteTally> readMajority(boolean isPlain) {
+        return new ReadPhase(acceptors, context.ports().scheduler(), isPlain)
+                .start(key)
+                .map(votes -> {
+                    context.ballots().observe(votes.merged().latest());
+                    return votes;
+                });
+    }
+
+    private void readBeforePrepare() {
+        acceptors.continueOrRetry(readMajority(false), this::runRoundIfNeeded, this::readBeforePrepare);
     }
 
     /** A request that leaves a chosen state as it is needs no round. */
-    private void readBeforePrepare() {
-        read(false, votes -> {
-            if (isChosen(votes, false) && !change.changes(votes.merged().last())) {
-                learn(votes.merged(), votes, true);
-            } else {
-                acceptors.attempt(this::prepare);
-            }
-        });
+    private void runRoundIfNeeded(VoteTally votes) {
+        if (isChosen(votes, false) && !change.changes(votes.merged().last())) {
+            acceptors.complete(learned(votes.merged(), votes, true));
+        } else {
+            acceptors.attempt(this::runRound);
+        }
+    }
+
+    private void runRound() {
+        HybridTimestamp ballot = acceptors.nextBallot();
+        Future<Learned> round = prepare(ballot).compose(promises -> accept(applyChange(promises, ballot)));
+        acceptors.continueOrRetry(round, acceptors::complete, this::runRound);
     }
 
     /** Phase 1: a majority promises a new ballot, and returns what it has accepted. */
-    private void prepare() {
-        Prepare prepare = new Prepare(acceptors.voterList(), key, acceptors.nextBallot());
-        acceptors.broadcast(
-                prepare,
-                QuorumSpec::majority,
-                this::prepare,
-                promises -> accept(applyChange(promises, prepare.ballot())));
+    private Future<VoteTally> prepare(HybridTimestamp ballot) {
+        return acceptors.broadcast(new Prepare(acceptors.voterList(), key, ballot), QuorumSpec::majority);
     }
 
     /** Phase 2: the state is chosen once a majority has accepted it. A client's write also waits for W replicas. */
-    private void accept(Versioned proposed) {
+    private Future<Learned> accept(Versioned proposed) {
         Accept accept = new Accept(acceptors.voterList(), Record.of(key, proposed));
         ToIntFunction<QuorumSpec> required = change.standsIn(proposed) ? w : QuorumSpec::majority;
-        acceptors.broadcast(accept, required, this::prepare, votes -> chosen(proposed, votes));
+        return acceptors.broadcast(accept, required).map(votes -> chosen(proposed, votes));
     }
 
     private void combineOrPrepare() {
         if (acceptors.isFirstRound()
                 && !change.mayBeWritten()
                 && context.combining().suits(key, change, acceptors.electorate())) {
-            new CombinedRound(this, acceptors, key, change, context).start(this::prepare);
+            new CombinedRound(this, acceptors, key, change, context).start(this::runRound);
         } else {
-            prepare();
+            runRound();
         }
     }
 
@@ -152,10 +162,10 @@ final class Proposer {
                 : next;
     }
 
-    /** Ends the request, because enough acceptors have accepted the state. */
-    void chosen(Versioned state, VoteTally accepted) {
+    /** Ends the round, because enough acceptors have accepted the state. */
+    Learned chosen(Versioned state, VoteTally accepted) {
         context.ports().listener().roundEnded(true);
-        learn(state, accepted, true);
+        return learned(state, accepted, true);
     }
 
     /**
@@ -176,7 +186,7 @@ final class Proposer {
         return layout.spec().w() <= layout.spec().majority();
     }
 
-    private void learn(Versioned state, VoteTally votes, boolean isChosen) {
+    private Learned learned(Versioned state, VoteTally votes, boolean isChosen) {
         VoteGate.Electorate electorate = acceptors.electorate();
         QuorumResult quorum = new QuorumResult(
                 electorate.layout().spec().n(),
@@ -184,6 +194,6 @@ final class Proposer {
                 electorate.nodes().size(),
                 votes.grantedBy(),
                 true);
-        acceptors.complete(new Learned(new ReadAnswer(key, state, quorum), isChosen));
+        return new Learned(new ReadAnswer(key, state, quorum), isChosen);
     }
 }

@@ -6,8 +6,8 @@ import io.kvorum.quorum.Quorum;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.quorum.Verdict;
 import io.kvorum.quorum.VoteTally;
+import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.function.Consumer;
 
 /**
  * One attempt of a {@link Proposer} to read a majority without a round.
@@ -39,11 +39,13 @@ final class ReadPhase {
     }
 
     /** Like {@link AcceptorCalls#broadcast}. */
-    void start(String key, Runnable retry, Consumer<VoteTally> granted) {
+    Future<VoteTally> start(String key) {
         PaxosMessage read = new PaxosMessage.Read(acceptors.voterList(), key);
         Quorum majority = acceptors.electorate().layout().quorum(key, QuorumSpec::majority);
-        enough.future().onSuccess(votes -> acceptors.guarded(() -> acceptors.judge(read, votes, retry, granted)));
+        Promise<VoteTally> granted = Promise.promise();
+        enough.future().onSuccess(votes -> acceptors.guarded(() -> granted.handle(acceptors.endPhase(read, votes))));
         acceptors.collect(majority, node -> acceptors.send(node, read), this::counted);
+        return granted.future();
     }
 
     private void counted(VoteTally votes) {
