@@ -19,7 +19,6 @@ import io.kvorum.version.HybridTimestamp;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.VertxException;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -31,9 +30,6 @@ import java.util.function.ToIntFunction;
  * proposer composes. This class backs off after a failed phase, and gives up at the deadline. Used on the coordinator's loop.
  */
 final class AcceptorCalls {
-    /** The failure of a phase that a later attempt may pass. It never reaches a client. */
-    private static final Throwable NO_QUORUM = new VertxException("Too few acceptors granted the phase", true);
-
     private final String key;
     private final Change change;
     private final ToIntFunction<QuorumSpec> w;
@@ -58,6 +54,13 @@ final class AcceptorCalls {
     private int failedRounds;
     /** Why the request has not succeeded so far, for the client's error message. */
     private String obstacle = "Too few of the key's replicas answered in time";
+
+    /** The failure of a phase that a later attempt may pass. It never reaches a client, so it has no stack trace. */
+    private static final class NoQuorumException extends RuntimeException {
+        NoQuorumException() {
+            super("Too few acceptors granted the phase", null, false, false);
+        }
+    }
 
     AcceptorCalls(String key, Change change, ToIntFunction<QuorumSpec> w, long deadlineNanos, ProposerContext context) {
         this.key = key;
@@ -141,7 +144,7 @@ final class AcceptorCalls {
         phases.onComplete((value, failure) -> guarded(() -> {
             if (failure == null) {
                 next.accept(value);
-            } else if (NO_QUORUM.equals(failure)) {
+            } else if (failure instanceof NoQuorumException) {
                 retryLater(retry);
             } else {
                 decision.tryFail(failure);
@@ -233,7 +236,7 @@ final class AcceptorCalls {
         minBallot = minBallot.max(votes.ballotToExceed());
         return Future.failedFuture(votes.decisiveFailure(ReplicaFailures::isFull)
                 .map(this::fullFailure)
-                .orElse(NO_QUORUM));
+                .orElseGet(NoQuorumException::new));
     }
 
     /** A lone acceptor's first refusal is definite, because no network could have delivered the proposal twice. */
