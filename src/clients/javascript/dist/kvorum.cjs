@@ -1279,6 +1279,7 @@ var Token = class {
 };
 
 // src/cluster.js
+var PREFETCH_DELAY = 3e4;
 var PREFETCH_INTERVAL = 1e3;
 var HOOK_ADVICE = "Requests go through the application's global fetch or its dispatcher, which may be a proxy. To bypass it, create the client with { direct: true }";
 var Cluster = class {
@@ -1311,12 +1312,14 @@ var Cluster = class {
   prefetchNames() {
     if (this.#hasScheduledPrefetch) return;
     this.#hasScheduledPrefetch = true;
-    if (this.transport.prefetch && this.endpoints.length > 1) this.#schedulePrefetch();
+    if (this.transport.prefetch && this.endpoints.length > 1)
+      this.#schedulePrefetch(PREFETCH_DELAY);
   }
-  #schedulePrefetch() {
-    this.schedule(PREFETCH_INTERVAL, () => {
+  /** @param {number} delay */
+  #schedulePrefetch(delay) {
+    this.schedule(delay, () => {
       if (!this.endpoints.every(({ url }) => this.transport.prefetch?.(url)))
-        this.#schedulePrefetch();
+        this.#schedulePrefetch(PREFETCH_INTERVAL);
     });
   }
   nextRequestId() {
@@ -3171,7 +3174,7 @@ function describeProcess() {
   return env.HOSTNAME ? `process ${pid} on ${env.HOSTNAME}` : `process ${pid}`;
 }
 
-// src/lock-pacing.js
+// src/lockpacing.js
 var PERIOD = 3e3;
 var PAUSE = 270;
 var LONG_WAIT = 1e3;
@@ -3665,7 +3668,7 @@ function toProblem(error, url) {
   return new UnavailableError(`The watch on ${url} failed: ${reason}`);
 }
 
-// src/lock-watch.js
+// src/lockwatch.js
 var LINGER2 = 500;
 var POLL_INTERVAL = 250;
 var LockWatch = class {
@@ -5451,7 +5454,7 @@ function lookUp(name, options) {
 
 // src/node/addresses.js
 var MAX_FAILED = 64;
-var MAX_FIRST_LOOKUP = 15e3;
+var MAX_FIRST_LOOKUP = 2e3;
 var AddressOrder = class {
   /** @type {string[]} each as "address port", the most recent failure last */
   #failed = [];

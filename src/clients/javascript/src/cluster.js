@@ -8,6 +8,7 @@ import { Token } from './token.js';
 import { WriteIds } from './writes.js';
 
 /** A running lookup keeps Node alive, so a short program should end before the first prefetch. */
+const PREFETCH_DELAY = 30_000;
 const PREFETCH_INTERVAL = 1000;
 const HOOK_ADVICE =
   "Requests go through the application's global fetch or its dispatcher, which may be a proxy. " +
@@ -48,13 +49,15 @@ export class Cluster {
   prefetchNames() {
     if (this.#hasScheduledPrefetch) return;
     this.#hasScheduledPrefetch = true;
-    if (this.transport.prefetch && this.endpoints.length > 1) this.#schedulePrefetch();
+    if (this.transport.prefetch && this.endpoints.length > 1)
+      this.#schedulePrefetch(PREFETCH_DELAY);
   }
 
-  #schedulePrefetch() {
-    this.schedule(PREFETCH_INTERVAL, () => {
+  /** @param {number} delay */
+  #schedulePrefetch(delay) {
+    this.schedule(delay, () => {
       if (!this.endpoints.every(({ url }) => this.transport.prefetch?.(url)))
-        this.#schedulePrefetch();
+        this.#schedulePrefetch(PREFETCH_INTERVAL);
     });
   }
 

@@ -1,7 +1,7 @@
 import { checkDuration, checkType } from './arguments.js';
 import { isTransient, LockHeldError, UnavailableError } from './errors.js';
 import { Lease, MAX_BLIND_TTL } from './lease.js';
-import { LockWatch } from './lock-watch.js';
+import { LockWatch } from './lockwatch.js';
 import { FencedLock } from './lock.js';
 import { KeyedMutex } from './mutex.js';
 import { backoff, now, sleep, wait, withAnySignal } from './time.js';

@@ -50,19 +50,26 @@ async function resolveByHand(t) {
   return { port: node.url.split(':')[1], lookups };
 }
 
-test('the other names are looked up in the background, one at a time', async (t) => {
+test('the other names are looked up in the background, one at a time, but not by a short program', async (t) => {
   const first = await mock(t);
   const { port, lookups } = await resolveByHand(t);
   const kv = connect(t, `${first.url},second.test:${port},third.test:${port}`);
+  const advance = stopClock(t);
+  t.mock.timers.enable({ apis: ['setTimeout'] });
   await kv.get('k');
-  await until(() => lookups.length);
-  assert.equal(lookups.length, 1);
+  for (const expected of [0, 1, 1]) {
+    advance(20_000);
+    t.mock.timers.tick(20_000);
+    await new Promise((resolve) => setImmediate(resolve));
+    assert.equal(lookups.length, expected);
+  }
+  t.mock.timers.reset();
   lookups[0](null, [IPV4]);
   first.end();
   assert.equal(await kv.get('k'), 1);
 });
 
-for (const [timeout, delay, outcome] of /** @type {const} */ ([[undefined, 10_000, 1], [undefined, 21_000, 'unavailable'], [5000, 10_000, 'unavailable']])) {
+for (const [timeout, delay, outcome] of /** @type {const} */ ([[undefined, 6000, 1], [undefined, 8000, 'unavailable'], [5000, 6000, 'unavailable']])) {
   test(`a first lookup of ${delay} ms with the timeout ${timeout ?? 'unset'} yields ${outcome}`, async (t) => {
     const advance = stopClock(t);
     const { port, lookups } = await resolveByHand(t);

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LockPacing } from '../src/lock-pacing.js';
+import { LockPacing } from '../src/lockpacing.js';
 import { connect, event, LONG, mock, problem, stopClock, until } from './support.js';
 
 const FAILED = problem(412, 'precondition_failed');

@@ -210,7 +210,7 @@ test('a web page uses the client without a bundler', async (t) => {
   </script>`;
   const server = createServer(async ({ url = '' }, response) => {
     if (url === '/') return response.writeHead(200, { 'Content-Type': 'text/html' }).end(page);
-    if (!/^\/src\/[\w-]+\.js$/.test(url)) return response.writeHead(404).end();
+    if (!/^\/src\/\w+\.js$/.test(url)) return response.writeHead(404).end();
     response.writeHead(200, { 'Content-Type': 'text/javascript' }).end(await readFile(new URL(`..${url}`, import.meta.url)));
   }).listen(Number(origin.port), '127.0.0.1');
   const profile = await mkdtemp(`${tmpdir()}/kvorum-`);

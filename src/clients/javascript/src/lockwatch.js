@@ -1,4 +1,4 @@
-import { LockPacing } from './lock-pacing.js';
+import { LockPacing } from './lockpacing.js';
 import { Subscription } from './subscription.js';
 import { Deferred, now, onAbort, startTimer, wait } from './time.js';
 

@@ -21,4 +21,4 @@ export class LockWatch {
     }): Promise<boolean>;
     #private;
 }
-import { LockPacing } from './lock-pacing.js';
+import { LockPacing } from './lockpacing.js';
