@@ -15,6 +15,7 @@ import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.lang.reflect.WildcardType;
@@ -194,6 +195,21 @@ class PublicClassesTest {
         assertThat(classes().stream().map(Class::getPackageName).distinct())
                 .filteredOn(name -> name.startsWith("io.kvorum.client") || name.startsWith("io.kvorum.storage"))
                 .containsOnly("io.kvorum.client", "io.kvorum.storage", "io.kvorum.storage.quota");
+    }
+
+    /** A record pattern lists all components, so keeping the old constructor is not enough. */
+    @Test
+    void a_record_that_applications_create_gains_no_component() {
+        List<String> released = ApiBaseline.released(LIST);
+        assertThat(classes().stream()
+                        .filter(type -> released.contains(type.getName() + " is a record"))
+                        .filter(type -> !ONLY_READ.contains(type.getPackageName()))
+                        .flatMap(type -> Arrays.stream(type.getRecordComponents()))
+                        .map(RecordComponent::getAccessor)
+                        .map(accessor -> line(accessor.getDeclaringClass(), accessor)))
+                .isNotEmpty()
+                .filteredOn(line -> !released.contains(line))
+                .isEmpty();
     }
 
     /** An application may have classes of its own that implement one, to test itself for example. */

@@ -7,6 +7,7 @@ import io.kvorum.client.protocol.Requests;
 import io.kvorum.client.update.Update;
 import io.kvorum.client.update.UpdateQueues;
 import io.kvorum.client.watch.OpenWatches;
+import io.kvorum.client.watch.WatchFailover;
 import io.kvorum.client.watch.WatchTransport;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
@@ -64,14 +65,16 @@ abstract class AbstractKvClient implements KvClient, Batches.Transport {
 
     @Override
     public WatchStream watch(WatchOptions options) {
-        return watches.open(vertx, watchTransport(), options);
+        return watches.open(vertx, new WatchFailover(vertx, watchTransport(), options));
     }
 
     @Override
-    public KvMirror mirror(WatchOptions options) {
-        KvMirror mirror = KvClient.super.mirror(options);
-        mirror.limitWait(vertx, options, defaultTimeout);
-        return mirror;
+    public KvMirror optionalMirror(WatchOptions options) {
+        return KvMirror.of(watchOfOptionalMirror(options)).limitWait(vertx, options, defaultTimeout);
+    }
+
+    WatchStream watchOfOptionalMirror(WatchOptions options) {
+        return watches.open(vertx, WatchFailover.asIfBegun(vertx, watchTransport(), KvMirror.watchOf(options)));
     }
 
     @Override

@@ -147,6 +147,11 @@ public final class AsyncKvConnection {
         return connection.stage(() -> connection.startMirror(options));
     }
 
+    /** See {@link KvConnection#optionalMirror}. */
+    public CompletionStage<KvMirror> optionalMirror(WatchOptions options) {
+        return connection.stage(() -> connection.startOptionalMirror(options));
+    }
+
     /**
      * Converts a future from {@link KvConnection#client()}, or from code built on it, to a stage that completes outside
      * the event loops.

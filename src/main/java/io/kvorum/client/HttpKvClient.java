@@ -55,6 +55,11 @@ final class HttpKvClient extends AbstractKvClient {
     }
 
     @Override
+    public boolean retriesWrites() {
+        return transport.retriesWrites();
+    }
+
+    @Override
     WatchTransport watchTransport() {
         return HttpWatch.over(transport, WatchTransport.SILENCE);
     }

@@ -275,10 +275,22 @@ public interface KvClient {
      * @throws IllegalArgumentException if the options set {@code since}
      */
     default KvMirror mirror(WatchOptions options) {
-        WatchStream stream = watch(KvMirror.watchOf(options));
-        KvMirror mirror = new KvMirror(stream::close);
-        stream.exceptionHandler(mirror::end).endHandler(v -> mirror.end(null)).handler(mirror::apply);
-        return mirror;
+        return KvMirror.of(watch(KvMirror.watchOf(options)));
+    }
+
+    /**
+     * Like {@link #mirror(WatchOptions)}, but survives an outage at its start. After the timeout, by default the client's,
+     * the mirror is then ready but not current, and fills when the cluster is back.
+     *
+     * @throws UnsupportedOperationException if this client does not support optional mirrors
+     */
+    default KvMirror optionalMirror(WatchOptions options) {
+        throw new UnsupportedOperationException("This client does not support optional mirrors");
+    }
+
+    /** Returns false if this client's options keep it from retrying a write whose outcome is unknown. */
+    default boolean retriesWrites() {
+        return true;
     }
 
     /** Releases the client's resources. Requests in flight fail, and watches end. Closing again has no effect. */

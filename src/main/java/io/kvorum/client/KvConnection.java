@@ -210,10 +210,15 @@ public final class KvConnection implements AutoCloseable {
 
     /**
      * See {@link KvClient#mirror(WatchOptions)}. Returns once the mirror is fully loaded. Fails if no node serves its
-     * watch within the timeout, unless it is {@link WatchOptions#optional(boolean) optional}.
+     * watch within the timeout.
      */
     public KvMirror mirror(WatchOptions options) {
         return call(() -> startMirror(options));
+    }
+
+    /** See {@link KvClient#optionalMirror}. Returns once the mirror is ready. */
+    public KvMirror optionalMirror(WatchOptions options) {
+        return call(() -> startOptionalMirror(options));
     }
 
     /** Returns a non-blocking view of this connection. */
@@ -307,15 +312,24 @@ public final class KvConnection implements AutoCloseable {
 
     Future<Watch> startWatch(WatchOptions options, Consumer<WatchEvent> listener) {
         Objects.requireNonNull(listener, "listener");
-        return open(limited(options)).start(listener, toldByTheWatch -> {});
+        return withListeners(client.watch(limited(options))).start(listener, toldByTheWatch -> {});
     }
 
     Future<KvMirror> startMirror(WatchOptions options) {
-        Watch watch = open(KvMirror.watchOf(limited(options)));
+        return mirrorOf(client.watch(KvMirror.watchOf(limited(options)))).ready();
+    }
+
+    Future<KvMirror> startOptionalMirror(WatchOptions options) {
+        return mirrorOf(client.watchOfOptionalMirror(options))
+                .limitWait(vertx, options, timeout)
+                .ready();
+    }
+
+    private KvMirror mirrorOf(WatchStream stream) {
+        Watch watch = withListeners(stream);
         KvMirror mirror = new KvMirror(watch::close);
         Future<Watch> unused = watch.start(mirror::apply, mirror::end);
-        mirror.limitWait(vertx, options, timeout);
-        return mirror.ready();
+        return mirror;
     }
 
     /** Applies the client's timeout by default, because a blocked caller must not wait forever for a cluster that is down. */
@@ -323,8 +337,8 @@ public final class KvConnection implements AutoCloseable {
         return options.timeout() == null ? options.timeout(timeout) : options;
     }
 
-    private Watch open(WatchOptions options) {
-        return new Watch(client.watch(options), bridge.listeners());
+    private Watch withListeners(WatchStream stream) {
+        return new Watch(stream, bridge.listeners());
     }
 
     private <T> T call(Supplier<Future<T>> request) {

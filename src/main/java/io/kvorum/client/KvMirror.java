@@ -84,16 +84,22 @@ public final class KvMirror implements AutoCloseable {
         if (options.since() != null) {
             throw new IllegalArgumentException("A mirror always loads all keys and cannot resume; do not set since()");
         }
-        return options.state(true).timeout(options.optional() ? null : options.timeout());
+        return options.state(true);
     }
 
-    /** Limits the wait for {@link #ready()} if the mirror is optional. */
-    void limitWait(Vertx vertx, WatchOptions options, Duration defaultTimeout) {
-        if (options.optional()) {
-            Duration timeout = Objects.requireNonNullElse(options.timeout(), defaultTimeout);
-            long timer = vertx.setTimer(timeout.toMillis(), due -> stopWaiting());
-            ready().onComplete(ended -> vertx.cancelTimer(timer));
-        }
+    /** Returns a mirror that the stream feeds on its own context. */
+    static KvMirror of(WatchStream stream) {
+        KvMirror mirror = new KvMirror(stream::close);
+        stream.exceptionHandler(mirror::end).endHandler(v -> mirror.end(null)).handler(mirror::apply);
+        return mirror;
+    }
+
+    /** Makes the mirror optional, by limiting the wait for {@link #ready()}. */
+    KvMirror limitWait(Vertx vertx, WatchOptions options, Duration defaultTimeout) {
+        Duration timeout = Objects.requireNonNullElse(options.timeout(), defaultTimeout);
+        long timer = vertx.setTimer(timeout.toMillis(), due -> stopWaiting());
+        ready().onComplete(ended -> vertx.cancelTimer(timer));
+        return this;
     }
 
     void stopWaiting() {
@@ -133,7 +139,7 @@ public final class KvMirror implements AutoCloseable {
     /**
      * Returns a future that completes when the mirror is first fully loaded, or fails if the mirror ends before then.
      * Without a {@link WatchOptions#timeout(java.time.Duration) timeout}, it waits for as long as the cluster is
-     * unreachable. An {@link WatchOptions#optional(boolean) optional} mirror is also ready if an outage outlasts the timeout.
+     * unreachable. An {@link KvClient#optionalMirror optional} mirror is also ready if an outage outlasts the timeout.
      */
     public Future<KvMirror> ready() {
         return ready.future();

@@ -15,11 +15,9 @@ import java.util.Objects;
  *     {@code state}; null to start a new watch
  * @param timeout how long to look for a node that serves the watch. Null means no limit in {@link KvClient}, and the
  *     client's timeout in a {@link KvConnection}. Once started, a watch never gives up after a temporary failure
- * @param optional whether a mirror survives an outage at its start. After the timeout, by default the client's, it is
- *     then ready but not current, and fills when the cluster is back
  */
 public record WatchOptions(
-        String prefix, boolean exact, boolean state, boolean values, String since, Duration timeout, boolean optional) {
+        String prefix, boolean exact, boolean state, boolean values, String since, Duration timeout) {
     /**
      * Validates the options.
      *
@@ -34,11 +32,6 @@ public record WatchOptions(
         timeout = KvClientOptions.checkedTimeout(timeout);
     }
 
-    /** Creates options that are not optional. */
-    public WatchOptions(String prefix, boolean exact, boolean state, boolean values, String since, Duration timeout) {
-        this(prefix, exact, state, values, since, timeout, false);
-    }
-
     /** Returns options that watch the keys with the given prefix, without their values. */
     public static WatchOptions ofPrefix(String prefix) {
         return new WatchOptions(prefix, false, false, false, null, null);
@@ -51,26 +44,21 @@ public record WatchOptions(
 
     /** Sets whether the watch starts by reporting all existing keys. */
     public WatchOptions state(boolean wanted) {
-        return new WatchOptions(prefix, exact, wanted, values, since, timeout, optional);
+        return new WatchOptions(prefix, exact, wanted, values, since, timeout);
     }
 
     /** Sets whether events include values. */
     public WatchOptions values(boolean wanted) {
-        return new WatchOptions(prefix, exact, state, wanted, since, timeout, optional);
+        return new WatchOptions(prefix, exact, state, wanted, since, timeout);
     }
 
     /** Resumes after the event with the given {@link WatchEvent#id() id}; null starts a new watch. */
     public WatchOptions since(String id) {
-        return new WatchOptions(prefix, exact, state, values, id, timeout, optional);
+        return new WatchOptions(prefix, exact, state, values, id, timeout);
     }
 
     /** Sets how long to look for a node that serves the watch. */
     public WatchOptions timeout(Duration limit) {
-        return new WatchOptions(prefix, exact, state, values, since, limit, optional);
-    }
-
-    /** Sets whether a mirror starts empty if the cluster is down. */
-    public WatchOptions optional(boolean wanted) {
-        return new WatchOptions(prefix, exact, state, values, since, timeout, wanted);
+        return new WatchOptions(prefix, exact, state, values, since, limit);
     }
 }

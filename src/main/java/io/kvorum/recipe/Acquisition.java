@@ -176,7 +176,10 @@ final class Acquisition {
                 && refusal.code().filter(Retries.ACCESS_DENIED::contains).isPresent();
     }
 
-    /** In an outage a read fails harmlessly, whereas a write may take a lock that nobody uses. */
+    /**
+     * In an outage a read fails harmlessly, whereas a write may take a lock that nobody uses. A read also gets past a node that hangs,
+     * which a write does only if it may be retried.
+     */
     private boolean maySkipRead(Hint hint) {
         if (mayBeOurs || blindWriteInDoubt) {
             return false;
@@ -186,6 +189,7 @@ final class Acquisition {
             case JUST_RELEASED -> leftMillis() > 0;
             case PROBABLY_FREE ->
                 !options.readFirst()
+                        && loop.client().retriesWrites()
                         && leftMillis() >= SHORTEST_BLIND_WRITE_MILLIS
                         && options.atLeast().isZero()
                         && options.lease().plus(options.margin()).compareTo(LONGEST_BLIND_TTL) <= 0;

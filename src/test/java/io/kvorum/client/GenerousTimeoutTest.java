@@ -97,9 +97,9 @@ class GenerousTimeoutTest {
     void an_optional_mirror_does_not_wait_out_its_timeout_if_the_node_is_up(Transport transport) {
         KvClient client = client(transport);
         await(client.put("flags/gifts", "on"));
-        WatchOptions flags =
-                WatchOptions.ofPrefix("flags/").values(true).optional(true).timeout(ChronoUnit.FOREVER.getDuration());
+        WatchOptions flags = WatchOptions.ofPrefix("flags/").values(true).timeout(ChronoUnit.FOREVER.getDuration());
 
-        assertThat(await(client.mirror(flags).ready()).text("flags/gifts")).isEqualTo("on");
+        assertThat(await(client.optionalMirror(flags).ready()).text("flags/gifts"))
+                .isEqualTo("on");
     }
 }

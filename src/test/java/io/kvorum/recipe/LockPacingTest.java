@@ -163,6 +163,13 @@ class LockPacingTest {
     }
 
     @Test
+    void a_client_that_does_not_retry_writes_reads_first() {
+        cluster.retriesWrites = false;
+        failInOutage(LockOptions.DEFAULT);
+        assertThat(cluster.key("lock:job").value()).isNull();
+    }
+
+    @Test
     void a_first_write_that_met_an_outage_is_undone_afterwards() {
         failInOutage(LockOptions.DEFAULT);
         assertThat(cluster.key("lock:job").value()).isNotNull();

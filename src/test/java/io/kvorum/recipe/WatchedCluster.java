@@ -40,6 +40,7 @@ final class WatchedCluster implements KvClient {
     Watching watching = Watching.WORKS;
     int requests;
     boolean failsReads;
+    boolean retriesWrites = true;
 
     private boolean inCloud;
 
@@ -137,6 +138,11 @@ final class WatchedCluster implements KvClient {
     @Override
     public WatchStream watch(WatchOptions options) {
         return new Stream(options);
+    }
+
+    @Override
+    public boolean retriesWrites() {
+        return retriesWrites;
     }
 
     @Override

@@ -174,6 +174,8 @@ public final class LockCommand extends ClientCommand {
                     .margin(time("--max-skew", maxSkew).plus(grace))
                     .maxWait(maxWait())
                     .atLeast(atLeast == null ? Duration.ZERO : time("--at-least", atLeast))
+                    // This process may be gone before it could undo a write that has met an outage.
+                    .readFirst(true)
                     .holder(holder());
         } catch (IllegalArgumentException e) {
             throw usage(e.getMessage());

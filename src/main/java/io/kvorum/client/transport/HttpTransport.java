@@ -131,6 +131,10 @@ public final class HttpTransport {
         this.observer = new ResponseObserver(endpoints, writeIds, clock);
     }
 
+    public boolean retriesWrites() {
+        return writeIds != null;
+    }
+
     /**
      * Sends a request, trying each endpoint once. The result always completes within the timeout.
      *

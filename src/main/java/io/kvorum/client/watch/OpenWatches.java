@@ -1,6 +1,5 @@
 package io.kvorum.client.watch;
 
-import io.kvorum.client.WatchOptions;
 import io.kvorum.client.WatchStream;
 import io.vertx.core.Vertx;
 import java.util.Set;
@@ -12,9 +11,8 @@ public final class OpenWatches {
     private volatile boolean closed;
 
     /** Opens a watch. After {@link #close}, the stream is returned already closed. */
-    public WatchStream open(Vertx vertx, WatchTransport transport, WatchOptions options) {
-        BufferedWatchStream stream =
-                new BufferedWatchStream(vertx, new WatchFailover(vertx, transport, options), open::remove);
+    public WatchStream open(Vertx vertx, WatchFailover failover) {
+        BufferedWatchStream stream = new BufferedWatchStream(vertx, failover, open::remove);
         stream.closeWithContext();
         // In this order, either close() sees the stream or this method sees that the client is closed.
         open.add(stream);

@@ -55,6 +55,13 @@ public final class WatchFailover {
         this.options = options;
     }
 
+    /** Returns a failover that outlasts any outage from its start, and also the first moments of a new cluster. */
+    public static WatchFailover asIfBegun(Vertx vertx, WatchTransport transport, WatchOptions options) {
+        WatchFailover failover = new WatchFailover(vertx, transport, options.timeout(null));
+        failover.begun = true;
+        return failover;
+    }
+
     /**
      * Returns the next events, possibly none. Only one call may be pending at a time. Fails only with a permanent
      * failure.
@@ -146,8 +153,8 @@ public final class WatchFailover {
         }
         if (failure.codeText().equals(FailureCode.LEVEL_NOT_REACHED.code())) {
             // A cluster that has already served the watch has reached the level, so this node just has yet to learn of
-            // it. An optional mirror may also meet a new cluster in its first moments.
-            return begun || options.optional();
+            // it.
+            return begun;
         }
         return failure.retryable() || failure.status() == FailureCode.TOO_MANY_FAILED_LOGINS.status();
     }

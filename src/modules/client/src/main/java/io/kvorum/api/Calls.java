@@ -196,9 +196,12 @@ final class Calls {
     }
 
     Call<?, Mirror> mirror(WatchOptions options) {
+        io.kvorum.client.WatchOptions keys = options.forWatch();
         Function<ApplicationThread, Future<KvMirror>> request = thread -> Future.fromCompletionStage(thread.either(
-                () -> connection.mirror(options.forWatch()),
-                () -> connection.async().mirror(options.forWatch())));
+                () -> options.isOptional() ? connection.optionalMirror(keys) : connection.mirror(keys),
+                () -> options.isOptional()
+                        ? connection.async().optionalMirror(keys)
+                        : connection.async().mirror(keys)));
         return new Call<>("mirror", false, request, mirror -> new RunningMirror(mirror, conversion), KvMirror::close);
     }
 

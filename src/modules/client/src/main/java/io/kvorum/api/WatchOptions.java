@@ -5,34 +5,36 @@ import java.time.Duration;
 /** Options that select the keys of a watch or mirror. Instances are immutable; each setter returns a modified copy. */
 public final class WatchOptions {
     private final io.kvorum.client.WatchOptions options;
+    private final boolean isOptional;
 
-    private WatchOptions(io.kvorum.client.WatchOptions options) {
+    private WatchOptions(io.kvorum.client.WatchOptions options, boolean isOptional) {
         this.options = options;
+        this.isOptional = isOptional;
     }
 
     /** Returns options that watch the keys with the given prefix, including their values. */
     public static WatchOptions prefix(String prefix) {
-        return new WatchOptions(io.kvorum.client.WatchOptions.ofPrefix(prefix).values(true));
+        return new WatchOptions(io.kvorum.client.WatchOptions.ofPrefix(prefix).values(true), false);
     }
 
     /** Returns options that watch a single key, including its values. */
     public static WatchOptions key(String key) {
-        return new WatchOptions(io.kvorum.client.WatchOptions.ofKey(key).values(true));
+        return new WatchOptions(io.kvorum.client.WatchOptions.ofKey(key).values(true), false);
     }
 
     /** Starts the watch with a {@code PUT} for each existing key. A mirror always does this. */
     public WatchOptions state() {
-        return new WatchOptions(options.state(true));
+        return new WatchOptions(options.state(true), isOptional);
     }
 
     /** Omits the values from entries. */
     public WatchOptions withoutValues() {
-        return new WatchOptions(options.values(false));
+        return new WatchOptions(options.values(false), isOptional);
     }
 
     /** Resumes an earlier watch of the same keys after the event with this {@link WatchEvent#id() id}. */
     public WatchOptions since(String id) {
-        return new WatchOptions(options.since(id));
+        return new WatchOptions(options.since(id), isOptional);
     }
 
     /**
@@ -40,7 +42,7 @@ public final class WatchOptions {
      * survives any outage.
      */
     public WatchOptions timeout(Duration timeout) {
-        return new WatchOptions(options.timeout(timeout));
+        return new WatchOptions(options.timeout(timeout), isOptional);
     }
 
     /**
@@ -49,7 +51,11 @@ public final class WatchOptions {
      * that of a wrong token, still throws.
      */
     public WatchOptions optional() {
-        return new WatchOptions(options.optional(true));
+        return new WatchOptions(options, true);
+    }
+
+    boolean isOptional() {
+        return isOptional;
     }
 
     io.kvorum.client.WatchOptions forWatch() {
