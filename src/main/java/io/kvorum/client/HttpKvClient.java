@@ -17,6 +17,7 @@ import io.kvorum.client.watch.HttpWatch;
 import io.kvorum.client.watch.WatchAnswers;
 import io.kvorum.client.watch.WatchTransport;
 import io.kvorum.failure.FailureCode;
+import io.kvorum.port.RetrySettings;
 import io.kvorum.request.RequestFields;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -28,7 +29,7 @@ import java.util.function.BiFunction;
  * The {@link KvClient} over HTTP. {@link HttpRequests} builds a request, {@link RetryingCall} delivers it, and this
  * class reads the response.
  */
-final class HttpKvClient extends AbstractKvClient {
+final class HttpKvClient extends AbstractKvClient implements RetrySettings {
     private static final int NOT_MODIFIED = 304;
 
     private final HttpTransport transport;

@@ -288,11 +288,6 @@ public interface KvClient {
         throw new UnsupportedOperationException("This client does not support optional mirrors");
     }
 
-    /** Returns false if this client's options keep it from retrying a write whose outcome is unknown. */
-    default boolean retriesWrites() {
-        return true;
-    }
-
     /** Releases the client's resources. Requests in flight fail, and watches end. Closing again has no effect. */
     Future<Void> close();
 }

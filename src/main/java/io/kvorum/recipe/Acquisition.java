@@ -5,6 +5,7 @@ import io.kvorum.client.PutResult;
 import io.kvorum.client.RejectedException;
 import io.kvorum.client.UnknownOutcomeException;
 import io.kvorum.failure.FailureCode;
+import io.kvorum.port.RetrySettings;
 import io.kvorum.port.Scheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -189,11 +190,15 @@ final class Acquisition {
             case JUST_RELEASED -> leftMillis() > 0;
             case PROBABLY_FREE ->
                 !options.readFirst()
-                        && loop.client().retriesWrites()
+                        && retriesWrites()
                         && leftMillis() >= SHORTEST_BLIND_WRITE_MILLIS
                         && options.atLeast().isZero()
                         && options.lease().plus(options.margin()).compareTo(LONGEST_BLIND_TTL) <= 0;
         };
+    }
+
+    private boolean retriesWrites() {
+        return !(loop.client() instanceof RetrySettings settings) || settings.retriesWrites();
     }
 
     private void freeAfterOutage(long untilNanos) {

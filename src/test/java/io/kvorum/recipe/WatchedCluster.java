@@ -11,6 +11,7 @@ import io.kvorum.client.PutResult;
 import io.kvorum.client.WatchEvent;
 import io.kvorum.client.WatchOptions;
 import io.kvorum.client.WatchStream;
+import io.kvorum.port.RetrySettings;
 import io.kvorum.testing.Seeds;
 import io.kvorum.testing.VirtualTime;
 import io.kvorum.version.Value;
@@ -24,7 +25,7 @@ import java.util.Random;
 import java.util.function.Supplier;
 
 /** Keys with watches in virtual time. Requests, answers and events each take {@link #HOP_MILLIS}. Expiry brings no event. */
-final class WatchedCluster implements KvClient {
+final class WatchedCluster implements KvClient, RetrySettings {
     static final long HOP_MILLIS = 2;
 
     /** How the cluster treats watches. */

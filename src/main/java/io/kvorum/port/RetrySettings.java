@@ -1,0 +1,7 @@
+package io.kvorum.port;
+
+/** Tells the recipes how a client retries. It is no part of {@code KvClient}, whose proxies may take each call for a request. */
+public interface RetrySettings {
+    /** Whether a write with an unknown outcome is retried. */
+    boolean retriesWrites();
+}
