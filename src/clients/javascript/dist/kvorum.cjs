@@ -5454,7 +5454,7 @@ function lookUp(name, options) {
 
 // src/node/addresses.js
 var MAX_FAILED = 64;
-var MAX_FIRST_LOOKUP = 2e3;
+var MAX_FIRST_LOOKUP = 15e3;
 var AddressOrder = class {
   /** @type {string[]} each as "address port", the most recent failure last */
   #failed = [];

@@ -69,7 +69,7 @@ test('the other names are looked up in the background, one at a time, but not by
   assert.equal(await kv.get('k'), 1);
 });
 
-for (const [timeout, delay, outcome] of /** @type {const} */ ([[undefined, 6000, 1], [undefined, 8000, 'unavailable'], [5000, 6000, 'unavailable']])) {
+for (const [timeout, delay, outcome] of /** @type {const} */ ([[undefined, 10_000, 1], [undefined, 21_000, 'unavailable'], [5000, 10_000, 'unavailable']])) {
   test(`a first lookup of ${delay} ms with the timeout ${timeout ?? 'unset'} yields ${outcome}`, async (t) => {
     const advance = stopClock(t);
     const { port, lookups } = await resolveByHand(t);

@@ -160,7 +160,7 @@ def test_a_call_follows_a_name_that_has_moved_although_its_lookup_is_slow(
 
 @pytest.mark.parametrize(
     ("timeout", "delay", "is_served"),
-    [(DEFAULT_TIMEOUT, 6, True), (DEFAULT_TIMEOUT, 8, False), (5, 6, False)],
+    [(DEFAULT_TIMEOUT, 10, True), (DEFAULT_TIMEOUT, 21, False), (5, 10, False)],
 )
 def test_only_the_default_timeout_excludes_a_first_lookup_up_to_a_limit(
     mock: Mock,

@@ -5,11 +5,8 @@ import { now } from '../time.js';
 import { resolve, wasLookedUp } from './resolver.js';
 
 const MAX_FAILED = 64;
-/**
- * With the default timeout, this outlasts the five seconds that a silent name server costs. More
- * would only delay the error when all of them are silent.
- */
-const MAX_FIRST_LOOKUP = 2000;
+/** Enough for a resolver to get past two silent name servers. */
+const MAX_FIRST_LOOKUP = 15_000;
 
 /** Has new connections try those addresses last at which a request got no response. */
 export class AddressOrder {

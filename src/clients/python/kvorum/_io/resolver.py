@@ -20,9 +20,8 @@ Address = tuple[socket.AddressFamily, tuple[Any, ...]]
 
 # A name server that last answered within this many seconds is given them again.
 _FAST_LOOKUP = 0.05
-# With the default timeout, these seconds outlast the five that a silent name server costs. More
-# would only delay the error when all of them are silent.
-_MAX_FIRST_LOOKUP = 2
+# Enough seconds for a resolver to get past two silent name servers.
+_MAX_FIRST_LOOKUP = 15
 _SHORTEST_POLL = 0.001
 _LONGEST_POLL = 0.02
 
