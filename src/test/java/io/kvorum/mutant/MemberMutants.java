@@ -57,7 +57,7 @@ final class MemberMutants {
                             "cluster/MemberEntry.java",
                             "PRECEDENCE.compare(this, other) >= 0",
                             "(status == other.status ? PRECEDENCE.compare(this, other) >= 0 : isMember())")
-                    .caughtBySeed(9, Promise.CHANGES_OF_MEMBERS_STAY),
+                    .caughtBySeed(1, Promise.CHANGES_OF_MEMBERS_STAY),
             Mutant.of("gate-open-before-the-ranges", "A node answers reads of ranges that it has not received.")
                     .in(TRANSFER, "            readGate.close(held, settledEpoch);\n", "")
                     .caughtByTest(

@@ -40,6 +40,12 @@ final class PromiseMutants {
             Mutant.of("read-misses-restart-promise", "A linearizable read does not see the restart promise.")
                     .in(ACCEPTOR, "wallMillis, hasRestartPromise,", "wallMillis, false,")
                     .caughtByTest(RESTARTS, "the history stays linearizable"),
+            Mutant.of("restart-promise-seen-briefly", "Reads see the restart promise for only ten seconds.")
+                    .in(
+                            ACCEPTOR,
+                            "wallMillis, hasRestartPromise,",
+                            "wallMillis, hasRestartPromise && wallMillis < unsynced.restartMillis() + 10_000,")
+                    .caughtByTest(RESTARTS, "the history stays linearizable"),
             Mutant.of("agreement-hides-restart-promise", "A read skips its round whenever all replicas agree.")
                     .in(READ, "(votes.hasRoomForRound() || !(isPlain", "(!(isPlain")
                     .caughtByTest(RESTARTS, "the history stays linearizable"),

@@ -70,6 +70,7 @@ class PromiseFaultSchedulesTest {
         prepareBoth(RegisterResult.ABSENT, key.x, key.y);
         inject(fault, fault.event);
         script.advance(3_000);
+        assertThat(key.stateAt(key.a).promised()).as("the stored promise").isLessThan(betweenBallots);
         script.deliver(".* purge-reserved");
         script.advance(100);
 
@@ -133,11 +134,14 @@ class PromiseFaultSchedulesTest {
         key.freeDisks(key.a, key.b);
         script.deliver(earlierProposer + ">. accept");
         script.advance(50);
+        boolean wasAccepted = earlier.isComplete();
         script.drop("");
         script.release();
         List<RegisterResult> results = List.of(key.await(earlier), key.await(later));
 
         key.healAndCheck(members);
+        // A restart promise may refuse the later round, and so keep a broken promise out of the history.
+        assertThat(wasAccepted).as("whether the preempted round succeeded").isFalse();
         assertThat(results).filteredOn(RegisterResult::isWritten).hasSize(1);
     }
 }

@@ -41,7 +41,7 @@ class RestartPromiseSchedulesTest {
     }
 
     private String readWithoutB() {
-        script.drop(key.calls(".>B (look|reserve|accept)"));
+        script.drop(MoveScript.partitionAround(key.calls("B")));
         // Calls to c that were dropped occupy its link until they time out.
         script.advance(PromiseScript.TIMEOUT_MILLIS + 1_000);
         return key.call(key.a, READ).value();
