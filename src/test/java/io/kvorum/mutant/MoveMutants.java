@@ -41,7 +41,7 @@ final class MoveMutants {
     private static final String WRITE_QUORUM = "new WriteCoordination(request, quorum, asOf.spec()";
     private static final String READ_QUORUM = "request, order, quorum,";
     private static final String LIST_QUORUM = "return layout.isCoveredBy(holding, required);";
-    private static final String STEP_QUORUM = "collect(quorum, node -> send(node, message)";
+    private static final String STEP_QUORUM = "runPhase(message, quorum, node -> send(node, message)";
     private static final String UNHEARD = "the coordinator must have missed the switch";
     private static final String SLEPT = "the coordinator must sleep through a move";
     private static final String ONE_STEP = "the next replicas must miss just this step";
@@ -488,7 +488,7 @@ final class MoveMutants {
     }
 
     private static String presentOnlyIf(String step) {
-        return "collect(" + step
+        return "runPhase(message, " + step
                 + " ? new Quorum(quorum.replicas(), quorum.required()) : quorum, node -> send(node, message)";
     }
 }
