@@ -26,7 +26,7 @@ LARGE_BYTES = 4096
 # The duration of a larger exchange says more about the network than about the node.
 _MAX_SAMPLED_BYTES = 16_000
 # A larger request may not be fully sent when its callers give up. Sending the rest would slow later
-# calls, and a write without an id could undo them.
+# calls.
 _MAX_ABANDONED_BYTES = 16_000
 _WINDOW_PER_ITEM = 0.002
 # A node that told no time is asked again after this many seconds of silence.
@@ -45,6 +45,9 @@ class Attempt:
     _started: Exchange | None = None
     # Whether the transport has taken the exchange over, and will release it.
     _is_abandoned = False
+    # Whether a write without an id was sent. Only closing its connection keeps it from undoing a
+    # later write.
+    _lacks_id = False
 
     def __init__(
         self,
@@ -101,7 +104,7 @@ class Attempt:
     def abandon(self) -> None:
         """Like close(), when the callers have stopped waiting for a response."""
         if not self.has_ended and self._started is self.exchange:
-            if self._sent_bytes > _MAX_ABANDONED_BYTES:
+            if self._lacks_id or self._sent_bytes > _MAX_ABANDONED_BYTES:
                 self.close()
                 self.endpoint.avoid()
                 return
@@ -169,6 +172,7 @@ class Attempt:
             requests = [request for request in self._requests if request.can_send()]
             self._unanswered = dict(enumerate(requests, start=1))
             body = b"".join([request.serialize(self, window) for request in requests])
+            self._lacks_id = any(each.write and not each.write.has_id for each in requests)
         self._last_line = len(requests)
         self._sent_bytes = len(body)
         return body

@@ -76,22 +76,25 @@ def test_a_late_response_returns_its_connection_to_the_pool(
     assert len(accepted) < len(node.items) - 1
 
 
-def test_an_upload_ends_with_its_call(mock: Mock, monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize(("size", "has_ids"), [(100_000, True), (1, False)])
+def test_an_upload_or_a_write_without_an_id_ends_with_its_call(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch, size: int, has_ids: bool
+) -> None:
     def accept(connection: socket.socket, _: object) -> bool:
         accepted.append(connection)
         return True
 
     async def main() -> None:
         async with AsyncKvorum(one.url, two.url, timeout=10 * LONG) as kv:
-            put = asyncio.ensure_future(kv.put("k", "x" * 100_000))
+            put = asyncio.ensure_future(kv.put("k", "x" * size))
             await asyncio.to_thread(until, lambda: one.items)
             put.cancel()
             closed, _, _ = await asyncio.to_thread(select.select, accepted, [], [], LONG)
             assert closed
-            await kv.put("k", "later")
+            await kv.put("j", "later")
 
     accepted: list[socket.socket] = []
-    one, two = mock(has_ids=False), mock(has_ids=False)
+    one, two = mock(has_ids=has_ids), mock(has_ids=has_ids)
     one.script = [one.hang, "ok"]
     monkeypatch.setattr("kvorum._endpoints._MIN_RESPONSE_TIME", LONG)
     monkeypatch.setattr(one, "verify_request", accept)

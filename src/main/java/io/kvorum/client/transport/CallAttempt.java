@@ -73,6 +73,9 @@ final class CallAttempt implements Outbox.Call {
     /** Aborts the request. Null as long as nothing can have been sent. */
     Runnable abandon;
 
+    /** Whether the request has a write without an id. Only closing its connection keeps it from undoing a later write. */
+    private boolean lacksId;
+
     /** Set if the call has ended before its request, and cancelled when that ends too. */
     private Scheduler.Cancellable plannedAbort = () -> {};
 
@@ -164,7 +167,9 @@ final class CallAttempt implements Outbox.Call {
         // deadline, even though that leaves no time for a retry.
         long remaining = pending.remainingMillis();
         windowEndsAtDeadline = window + allowance >= remaining;
-        return call.payload.beginAttempt(Math.max(window, Math.min(window + allowance, remaining)));
+        RequestOptions fields = call.payload.beginAttempt(Math.max(window, Math.min(window + allowance, remaining)));
+        lacksId = !call.payload.canRepeat();
+        return fields;
     }
 
     /**
@@ -288,7 +293,8 @@ final class CallAttempt implements Outbox.Call {
     /** Aborts the request of a call that has ended, unless its response arrives within the grace. */
     void abortWhenOverdue() {
         // A large body would take bandwidth from the next call, and a client's only connection would keep it waiting.
-        if (download != null
+        if (lacksId
+                || download != null
                 || call.payload.bytes() >= Uploads.MIN_BYTES
                 || transport.options().connections() == 1) {
             abandon.run();

@@ -1,6 +1,7 @@
 package io.kvorum.client.failover;
 
 import static io.kvorum.testing.Futures.await;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.FakeHttpNode;
@@ -9,9 +10,11 @@ import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.OneEventLoop;
 import io.kvorum.client.PutOptions;
+import io.kvorum.client.UnknownOutcomeException;
 import io.kvorum.client.VirtualClientTime;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.junit5.ProvidedBy;
@@ -26,6 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Callers that give up long before a node counts as slow, on virtual time. */
 @ExtendWith(VertxExtension.class)
@@ -90,6 +94,26 @@ class ShortDeadlineTest {
         assertThat(callForASecond(client, STEP_MILLIS, writes)).noneMatch(Future::succeeded);
         assertThat(connections.size() - opened).as("new connections").isLessThanOrEqualTo(6);
         assertThat(probes() - probed).as("probes").isLessThanOrEqualTo(6);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_write_without_an_id_is_aborted_at_its_deadline(boolean batching) {
+        Promise<Void> received = Promise.promise();
+        Promise<Void> closed = Promise.promise();
+        nodes.get(0).override(request -> {
+            request.response().closeHandler(closed::tryComplete);
+            received.tryComplete();
+        });
+        KvClient client = time.client(
+                KvClientOptions.of(nodes.get(0).endpoint()).batching(batching).retryWrites(false));
+
+        Future<?> put = client.put("k", Value.text("v"), PutOptions.DEFAULT.timeout(Duration.ofMillis(STEP_MILLIS)));
+        await(received.future());
+        time.pass(STEP_MILLIS);
+
+        awaitFailure(put, UnknownOutcomeException.class);
+        await(closed.future());
     }
 
     private int probes() {
