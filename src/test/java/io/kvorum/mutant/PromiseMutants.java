@@ -55,7 +55,7 @@ final class PromiseMutants {
                     .in(READ, "votes.isGrantedByAll()", "true")
                     .caughtByTest(RESTARTS, "the history stays linearizable"),
             Mutant.of("restart-promise-blocks-full-reads", "After a crash, reads need a round even on full disks.")
-                    .in(ACCEPTOR, "capacity.isDiskFull()", "false")
+                    .in(ACCEPTOR, "capacity.refusesValues()", "false")
                     .caughtByTest(RESTARTS, "requests may fail during faults"),
             Mutant.of("one-crash-costs-rounds", "A read does not wait for a majority without a restart promise.")
                     .in(READ, "votes.awaitsVotes()", "false")

@@ -63,9 +63,9 @@ public final class Capacity {
         guards.space().require(wal.pendingBytes(), addsValue);
     }
 
-    /** Whether the disk has at most its reserve left, which is meant for deletes. */
-    boolean isDiskFull() {
-        return guards.space().lacksRoomFor(wal.pendingBytes());
+    /** Whether the directory is gone, or the disk has at most its reserve left, which is meant for deletes. */
+    boolean refusesValues() {
+        return guards.directory().isReplaced() || guards.space().lacksRoomFor(wal.pendingBytes());
     }
 
     /**

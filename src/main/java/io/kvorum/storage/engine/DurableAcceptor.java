@@ -76,7 +76,7 @@ public final class DurableAcceptor {
         Optional<Record> reported = stored.map(this::asReported);
         Versioned held = reported.map(Record::versioned).orElse(Versioned.empty());
         boolean hasRestartPromise = held.isReserved() && unsynced.of(key).compareTo(held.latest()) > 0;
-        return new Vote.State(reported, wallMillis, hasRestartPromise, allowsUnsynced && capacity.isDiskFull());
+        return new Vote.State(reported, wallMillis, hasRestartPromise, allowsUnsynced && capacity.refusesValues());
     }
 
     private PendingVote decide(PaxosMessage message, long wallMillis, boolean maySkipSync) {

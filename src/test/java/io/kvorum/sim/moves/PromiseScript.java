@@ -10,6 +10,7 @@ import io.kvorum.check.Registers;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.paxos.RegisterClient;
 import io.kvorum.sim.paxos.RegisterFinalChecks;
+import io.kvorum.testing.FaultyDisk;
 import io.kvorum.testing.Versions;
 import io.kvorum.version.Record;
 import io.kvorum.version.Versioned;
@@ -142,6 +143,14 @@ final class PromiseScript {
     void fillDisks(int... nodes) {
         for (int at : nodes) {
             script.node(at).disk().setCapacity(script.node(at).disk().usedBytes());
+            assertThat(storesLargeValue(at)).isFalse();
+        }
+    }
+
+    /** Puts an empty directory in the place of each node's, and lets the node notice. */
+    void moveDirectories(int... nodes) {
+        for (int at : nodes) {
+            script.node(at).disk().replaceBy(new FaultyDisk());
             assertThat(storesLargeValue(at)).isFalse();
         }
     }

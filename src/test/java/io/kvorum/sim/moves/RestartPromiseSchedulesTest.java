@@ -101,6 +101,15 @@ class RestartPromiseSchedulesTest {
     }
 
     @Test
+    void replicas_whose_directories_were_moved_serve_reads_after_all_have_crashed() {
+        key.restart(key.a, key.b, key.c);
+        script.awaitMembers(1, 2, 3, 4, 5);
+        key.moveDirectories(key.a, key.b);
+
+        assertEveryNodeReads();
+    }
+
+    @Test
     void full_replicas_refuse_a_linearizable_read_while_an_absent_one_may_hold_a_write() {
         leaveWriteOnIsolatedReplica();
         script.advance(2_000);
