@@ -12,9 +12,12 @@ import io.vertx.core.Promise;
 /**
  * One attempt of a {@link Proposer} to read a majority without a round.
  *
- * <p>A read settles whether a write of unknown outcome counts, because that write's open promise makes it run a round.
+ * <p>A linearizable read settles whether a write of unknown outcome counts, because that write's open promise makes it run a round.
  * An acceptor with a restart promise may have lost such a promise for any key. A round for each key would be costly, so
- * the read waits briefly for a majority without those acceptors. Used once, on the coordinator's loop.
+ * the read waits briefly for a majority without those acceptors.
+ *
+ * <p>A plain read ignores restart promises. It need not settle anything, and a round would give the value a new timestamp.
+ * Used once, on the coordinator's loop.
  */
 final class ReadPhase {
     /** About as long as the round that the wait may save. That round also spares the key's later reads the wait. */
@@ -53,22 +56,23 @@ final class ReadPhase {
             return;
         }
         boolean mayBeSpared = votes.verdict() == Verdict.REACHED
+                && !isPlain
                 && votes.mayMissPromise()
                 && votes.isReadableWithoutWriteBack()
                 && votes.awaitsVotes();
         if (!mayBeSpared) {
             enough.tryComplete(votes);
         } else {
-            long waitMillis = isPlain || votes.hasRoomForRound() ? WAIT_MILLIS : FULL_WAIT_MILLIS;
+            long waitMillis = votes.hasRoomForRound() ? WAIT_MILLIS : FULL_WAIT_MILLIS;
             scheduler.after(waitMillis, () -> enough.tryComplete(votes));
         }
     }
 
     /**
      * Whether a lost promise may call for a round. Agreement of all acceptors does not rule that out, since the write
-     * may still be in transit. But full disks must serve reads, so there it has to do, as a majority does for a plain read.
+     * may still be in transit. But full disks must serve reads, so there it has to do.
      */
     static boolean needsRound(VoteTally votes, boolean isPlain) {
-        return votes.mayMissPromise() && (votes.hasRoomForRound() || !(isPlain || votes.isGrantedByAll()));
+        return !isPlain && votes.mayMissPromise() && (votes.hasRoomForRound() || !votes.isGrantedByAll());
     }
 }

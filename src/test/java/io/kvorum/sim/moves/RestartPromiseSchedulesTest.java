@@ -79,6 +79,19 @@ class RestartPromiseSchedulesTest {
     }
 
     @Test
+    void plain_reads_leave_the_timestamp_as_it_is_after_all_replicas_have_crashed() {
+        Versioned before = key.stateAt(key.a);
+        key.restart(key.a, key.b, key.c);
+        script.awaitMembers(1, 2, 3, 4, 5);
+
+        for (int at = 1; at <= 5; at++) {
+            assertThat(key.call(at, GET).value()).isEqualTo("old");
+        }
+        script.advance(50);
+        assertThat(key.stateAt(key.a)).isEqualTo(before);
+    }
+
+    @Test
     void a_silent_replica_delays_a_read_only_briefly() {
         key.restart(key.a);
         script.awaitMembers(1, 2, 3, 4, 5);
