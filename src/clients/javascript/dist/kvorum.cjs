@@ -4045,7 +4045,9 @@ async function tryAcquire(name, lease, signal) {
 async function writeFirst(name, lease, { deadline, signal }, wasJustReleased) {
   signal.throwIfAborted();
   const timeout = Math.max(BLIND_TIMEOUT.min, Math.min(deadline - now(), BLIND_TIMEOUT.max));
-  const hasWon = await lease.acquire(void 0, { timeout }).catch(() => void 0);
+  const hasWon = await lease.acquire(void 0, { timeout }).catch((error) => {
+    if (error?.code === "unauthenticated") throw error;
+  });
   if (hasWon === false && wasJustReleased && now() < deadline) throw lostRaceError(name);
   if (!hasWon) await tryAcquire(name, lease, signal);
 }

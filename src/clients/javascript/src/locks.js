@@ -212,7 +212,10 @@ async function tryAcquire(name, lease, signal) {
 async function writeFirst(name, lease, { deadline, signal }, wasJustReleased) {
   signal.throwIfAborted();
   const timeout = Math.max(BLIND_TIMEOUT.min, Math.min(deadline - now(), BLIND_TIMEOUT.max));
-  const hasWon = await lease.acquire(undefined, { timeout }).catch(() => undefined);
+  const hasWon = await lease.acquire(undefined, { timeout }).catch((error) => {
+    // A read would count as another failed login.
+    if (error?.code === 'unauthenticated') throw error;
+  });
   if (hasWon === false && wasJustReleased && now() < deadline) throw lostRaceError(name);
   // The read names the holder, finds a write that was not confirmed, or shows an outage.
   if (!hasWon) await tryAcquire(name, lease, signal);

@@ -24,6 +24,13 @@ test('a free lock takes one write, unless an unowned lock would be costly', asyn
   assert.equal(operations(node), `put${' get put'.repeat(4)}`);
 });
 
+test('a wrong token costs a lock one failed login', async (t) => {
+  stopClock(t);
+  const node = await mock(t, problem(401, 'unauthenticated'));
+  await assert.rejects(connect(t, [node]).lock('report'), { code: 'unauthenticated' });
+  assert.equal(operations(node), 'put');
+});
+
 test('a waiter writes as soon as its watch shows a release', async (t) => {
   stopClock(t);
   const node = await mock(t, FAILED, ([{ op }]) => (op === 'get' ? HELD : 'ok'));

@@ -254,6 +254,9 @@ class Lease:
         except KvorumError as error:
             if isinstance(error, LockHeldError) and was_just_released and now() < deadline:
                 raise
+            # A read would count as another failed login.
+            if error.code == "unauthenticated":
+                raise
             self._is_blind_write_in_doubt = isinstance(error, UnknownOutcomeError)
         # The read names the holder, finds a write that was not confirmed, or shows an outage.
         await self._take()

@@ -10,7 +10,7 @@ from contextlib import ExitStack
 import pytest
 from conftest import LONG, Mock, Step, event, leap_a_day, problem, until
 
-from kvorum import AsyncKvorum, Kvorum, UnavailableError
+from kvorum import AsyncKvorum, Kvorum, RejectedError, UnavailableError
 from kvorum._lock_pacing import LockPacing
 from kvorum._runtime import Condition
 from kvorum._time import now
@@ -27,6 +27,13 @@ def test_a_lock_is_lost_when_its_lease_cannot_be_renewed(mock: Mock) -> None:
         "*",
         "e",
     )
+
+
+def test_a_wrong_token_costs_a_lock_one_failed_login(mock: Mock) -> None:
+    node = mock(problem(401, "unauthenticated"))
+    with Kvorum(node.url, timeout=LONG) as kv:
+        assert pytest.raises(RejectedError, kv.lock, "report").value.code == "unauthenticated"
+    assert [item["op"] for item in node.items] == ["put"]
 
 
 def test_a_renewal_without_an_id_leaves_a_node_that_hangs_before_the_lease_ends(mock: Mock) -> None:
