@@ -155,7 +155,8 @@ class HttpWatchTest {
     @Test
     void silence_is_blamed_on_the_node_or_a_proxy_and_leads_to_the_next_node() {
         HttpTransport transport = new HttpTransport(vertx, both);
-        WatchStream stream = new OpenWatches().open(vertx, new WatchFailover(vertx, HttpWatch.over(transport, Duration.ofMillis(20)), APP));
+        WatchStream stream = new OpenWatches()
+                .open(vertx, new WatchFailover(vertx, HttpWatch.over(transport, Duration.ofMillis(20)), APP));
         HeardEvents heard = new HeardEvents(stream);
         first.next().raw("retry: 1000\n\n").awaitHangUp();
 
