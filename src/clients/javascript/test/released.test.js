@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as kvorum from 'kvorum';
 import * as browser from '../src/index.js';
-import { connect, event, LONG, mock, problem } from './support.js';
+import { connect, event, LONG, mock, problem, stopClock } from './support.js';
 
 const ERRORS = [
   'ConditionFailedError',
@@ -94,6 +94,8 @@ for (const [host, exported] of Object.entries({
 }
 
 test('the settings remain', async (t) => {
+  // The client would probe a node whose response is slow.
+  stopClock(t);
   const node = await mock(t);
   const spy = t.mock.fn(fetch);
   /** @type {kvorum.Settings} */
