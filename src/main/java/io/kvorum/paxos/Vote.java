@@ -24,9 +24,9 @@ public sealed interface Vote {
      *
      * @param hasRestartPromise whether the acceptor's restart promise is later than the record, which may therefore
      *     lack a promise that was lost in a crash or a transfer
-     * @param isFull whether the acceptor's disk has no room for new values, or its data directory is gone
+     * @param refusesValues whether the acceptor's disk has no room for new values, or its data directory is gone
      */
-    record State(Optional<Record> held, long clockMillis, boolean hasRestartPromise, boolean isFull)
+    record State(Optional<Record> held, long clockMillis, boolean hasRestartPromise, boolean refusesValues)
             implements Granted {
         public State(Optional<Record> held, long clockMillis) {
             this(held, clockMillis, false, false);

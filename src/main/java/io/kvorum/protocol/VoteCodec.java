@@ -179,7 +179,7 @@ public final class VoteCodec {
                 add(body, "{\"clock\":\"" + granted.clockMillis() + (floor == 0 ? "" : "\",\"floor\":\"" + floor));
                 if (vote instanceof Vote.State state) {
                     addFlag(body, RESTART, state.hasRestartPromise());
-                    addFlag(body, FULL, state.isFull());
+                    addFlag(body, FULL, state.refusesValues());
                 }
                 add(body, "\"}\n");
                 addRecord(body, granted.held());

@@ -32,8 +32,8 @@ public final class VoteTally {
     /** The acceptors that responded to a read with {@link Vote.State#hasRestartPromise}. */
     private final List<String> withRestartPromise = new ArrayList<>();
 
-    /** The acceptors that responded to a read with {@link Vote.State#isFull}. */
-    private final List<String> full = new ArrayList<>();
+    /** The acceptors that responded to a read with {@link Vote.State#refusesValues}. */
+    private final List<String> refusingValues = new ArrayList<>();
 
     /** The merge of the states in the granted votes; null until the first. */
     private Versioned merged;
@@ -69,8 +69,8 @@ public final class VoteTally {
             if (vote instanceof Vote.State state && state.hasRestartPromise()) {
                 withRestartPromise.add(node);
             }
-            if (vote instanceof Vote.State state && state.isFull()) {
-                full.add(node);
+            if (vote instanceof Vote.State state && state.refusesValues()) {
+                refusingValues.add(node);
             }
             add(granted.held().map(Record::versioned).orElse(Versioned.empty()));
             if (granted.clockMillis() <= maxPlausibleMillis) {
@@ -153,7 +153,7 @@ public final class VoteTally {
 
     /** Whether a quorum of the acceptors that responded to a read has disk space for a round. */
     public boolean hasRoomForRound() {
-        return isReachedWithout(full);
+        return isReachedWithout(refusingValues);
     }
 
     private boolean isReachedWithout(List<String> excluded) {
