@@ -107,6 +107,8 @@ class Attempt:
             if self._lacks_id or self._sent_bytes > _MAX_ABANDONED_BYTES:
                 self.close()
                 self.endpoint.avoid()
+                # The next call probes, because a task that starts as asyncio.run() ends would hang.
+                self.endpoint.is_suspect = True
                 return
             self.has_ended = self._is_abandoned = True
             if self.exchange.is_resolving:

@@ -47,6 +47,8 @@ class Endpoint:
 
         self.is_unresponsive = False
         self.is_sick = False
+        # Whether a request was closed without a response, and the node has been silent since.
+        self.is_suspect = False
         self.heard_at = -math.inf
         self.overloaded_at = -math.inf
         self.probed_at = -math.inf
@@ -74,7 +76,7 @@ class Endpoint:
 
     def record_data(self) -> None:
         self.heard_at = now()
-        self.is_unresponsive = False
+        self.is_unresponsive = self.is_suspect = False
 
     def record_latency(self, seconds: float) -> None:
         # The sample is capped, so that one stall does not make long waits seem normal.

@@ -103,7 +103,7 @@ class Transport:
 
     def probe_unhealthy(self) -> None:
         for endpoint in self.endpoints:
-            if endpoint.is_unresponsive or endpoint.is_sick:
+            if endpoint.is_unresponsive or endpoint.is_sick or endpoint.is_suspect:
                 self._probe_if_due(endpoint, _RECOVERY_PROBE_INTERVAL)
 
     def suspect(

@@ -17,8 +17,9 @@ from kvorum._endpoints import Endpoint
 from kvorum._io.pool import Pool
 
 
+@pytest.mark.parametrize("retry_writes", [True, False])
 def test_calls_of_20_ms_leave_a_frozen_node(
-    mock: Mock, connect: Connect, monkeypatch: pytest.MonkeyPatch
+    mock: Mock, connect: Connect, monkeypatch: pytest.MonkeyPatch, retry_writes: bool
 ) -> None:
     def reaches_second_node() -> object:
         with suppress(KvorumError):
@@ -28,7 +29,7 @@ def test_calls_of_20_ms_leave_a_frozen_node(
     # Avoiding it for a while is not enough, because calls would keep coming back to fail.
     monkeypatch.setattr(Endpoint, "avoid", lambda _: None)
     one, two = mock(), mock()
-    kv = connect(one.url, two.url)
+    kv = connect(one.url, two.url, retry_writes=retry_writes)
     kv.get("k")
     one.awake.clear()
     until(reaches_second_node)
