@@ -106,7 +106,9 @@ class Attempt:
         if not self.has_ended and self._started is self.exchange:
             if self._lacks_id or self._sent_bytes > _MAX_ABANDONED_BYTES:
                 self.close()
-                self.endpoint.avoid()
+                # The node may be healthy, and a write without an id cannot leave a frozen one.
+                if not self._lacks_id:
+                    self.endpoint.avoid()
                 # The next call probes, because a task that starts as asyncio.run() ends would hang.
                 self.endpoint.is_suspect = True
                 return

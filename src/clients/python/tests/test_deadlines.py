@@ -98,9 +98,11 @@ def test_an_upload_or_a_write_without_an_id_ends_with_its_call(
     one, two = mock(has_ids=has_ids), mock(has_ids=has_ids)
     one.script = [one.hang, "ok"]
     monkeypatch.setattr("kvorum._endpoints._MIN_RESPONSE_TIME", LONG)
+    monkeypatch.setattr("kvorum._endpoints._FIRST_BACKOFF", LONG)
     monkeypatch.setattr(one, "verify_request", accept)
     asyncio.run(main())
-    assert [item["value"] for item in two.items] == ["later"]
+    # Without an id, a write that moved to a frozen node could not move back.
+    assert (two if has_ids else one).items[-1]["value"] == "later"
 
 
 @pytest.mark.parametrize("timeout", [3600, 1e18, math.inf, timedelta.max])
