@@ -248,14 +248,17 @@ class Lease:
 
     async def _write_first(self, deadline: float, was_just_released: bool) -> None:
         timeout = max(_MIN_BLIND_TIMEOUT, min(deadline - now(), _MAX_BLIND_TIMEOUT))
+        timeout = min(timeout, self._session.settings.timeout)
+        write_deadline = now() + timeout
         try:
-            await self._claim(None, min(timeout, self._session.settings.timeout))
+            await self._claim(None, timeout)
             return
         except KvorumError as error:
             if isinstance(error, LockHeldError) and was_just_released and now() < deadline:
                 raise
-            # A read would count as another failed login.
-            if error.code == "unauthenticated":
+            # A read would count as another failed login. But if the write's short timeout has ended
+            # its wait for a new token, the read waits on.
+            if error.code == "unauthenticated" and now() < write_deadline:
                 raise
             self._is_blind_write_in_doubt = isinstance(error, UnknownOutcomeError)
         # The read names the holder, finds a write that was not confirmed, or shows an outage.

@@ -36,6 +36,22 @@ def test_a_wrong_token_costs_a_lock_one_failed_login(mock: Mock) -> None:
     assert [item["op"] for item in node.items] == ["put"]
 
 
+def test_a_lock_waits_for_a_token_that_takes_longer_than_its_first_write(mock: Mock) -> None:
+    def slow_token() -> str:
+        until(lambda: any(item["op"] == "get" for item in node.items))
+        return "new"
+
+    def respond() -> Step:
+        if node.items[-1]["authorization"] == "Bearer old":
+            return (problem(401, "unauthenticated"),)
+        return node.free_lock()
+
+    node, tokens = mock(respond), iter(["old"])
+    kv = Kvorum(node.url, token=lambda: next(tokens, "") or slow_token(), timeout=LONG)
+    with kv, kv.lock("report") as lock:
+        assert lock.is_held()
+
+
 def test_a_renewal_without_an_id_leaves_a_node_that_hangs_before_the_lease_ends(mock: Mock) -> None:
     one, two = mock(problem(404, "not_found"), "ok"), mock()
     one.script.append(one.hang)
