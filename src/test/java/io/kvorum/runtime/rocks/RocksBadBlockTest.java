@@ -23,6 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.Env;
+import org.rocksdb.OptionsUtil;
 
 /** Flips bits in the files of a real table. */
 class RocksBadBlockTest {
@@ -112,7 +114,7 @@ class RocksBadBlockTest {
     }
 
     @Test
-    void writes_and_flushes_go_on_after_a_compaction_has_met_a_bad_block() throws IOException {
+    void writes_and_flushes_go_on_after_a_compaction_has_met_a_bad_block() throws Exception {
         DiskStore store = afterFailedCompaction();
 
         for (int i = 0; i < FLUSHES_UNTIL_BEHIND; i++) {
@@ -122,6 +124,9 @@ class RocksBadBlockTest {
 
         assertThat(store.table().compactionDamage()).isPresent();
         assertThat(store.table().isBehind()).isTrue();
+        // Level 0 also fills up if a compaction is merely late, so only the options show that none will come.
+        String options = OptionsUtil.getLatestOptionsFileName(file.getParent().toString(), Env.getDefault());
+        assertThat(file.resolveSibling(options)).content().contains("disable_auto_compactions=true");
         assertThat(restart().size()).isEqualTo(KEYS.size() + 1 + FLUSHES_UNTIL_BEHIND);
     }
 
