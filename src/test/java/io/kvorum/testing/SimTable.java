@@ -121,6 +121,10 @@ public final class SimTable implements Table {
         });
     }
 
+    boolean hasRow(Predicate<byte[]> keys) {
+        return rows.keySet().stream().anyMatch(keys);
+    }
+
     /** Makes reads of the matching rows fail. */
     public void damage(Predicate<byte[]> keys) {
         damaged = keys;

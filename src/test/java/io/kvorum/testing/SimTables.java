@@ -69,7 +69,10 @@ public final class SimTables implements Tables {
     public SimTable open(long number) throws IOException {
         latest = new SimTable(disk, Tables.name(number), random, shouldInject);
         latest.load();
-        latest.damage(damaged);
+        // A bad block holds rows. Otherwise a salvage would rightly keep the table, and later rows would be unreadable.
+        if (latest.hasRow(damaged)) {
+            latest.damage(damaged);
+        }
         return latest;
     }
 
