@@ -2,6 +2,7 @@ package io.kvorum.sim.watch;
 
 import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
+import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.watch.WatchId;
 import io.kvorum.request.ListedValue;
 import io.kvorum.request.WatchEvent;
@@ -176,7 +177,16 @@ public final class MirrorChecker {
                         ? node.storedState(key).maxTimestamp().compareTo(value.timestamp()) >= 0
                         : node.wasStarted())
                 .count();
-        return holders >= cluster.settings().spec().majority();
+        return holders >= smallestMajority();
+    }
+
+    /** A move may have lowered N since the cluster began. */
+    private int smallestMajority() {
+        QuorumSpec first = cluster.settings().spec();
+        return cluster.nodes().stream()
+                .filter(node -> node.isUp() && node.process().topology() != null)
+                .map(node -> node.process().topology().layout().quorumOr(first).majority())
+                .reduce(first.majority(), Math::min);
     }
 
     /** After a clock is set back, reads may return an expired value again, and so may watches. */
