@@ -57,6 +57,9 @@ final class Application {
         /** Whether a delete was acknowledged, so that reads must find nothing. */
         private boolean isDeleted;
 
+        /** Whether its tombstone was already purged when two nodes were damaged. */
+        private boolean wasPurgedBeforeDamage;
+
         /** Whether every write of the key has been acknowledged, so that none can arrive after a delete. */
         private boolean isComplete;
 
@@ -177,12 +180,25 @@ final class Application {
                     String description = name + " read " + values + " under " + key.name;
                     if (values.stream().anyMatch(value -> !value.startsWith(name))) {
                         cluster.reportViolation(new Violation(Promise.NO_VALUE_OUT_OF_NOWHERE, description));
-                    } else if (wasDeleted && !values.isEmpty()) {
+                    } else if (wasDeleted && !values.isEmpty() && !mayReturn(key)) {
                         cluster.reportViolation(new Violation(Promise.NO_DELETE_UNDONE, description));
                     } else if (!key.mayBeDeleted && !values.containsAll(written)) {
                         cluster.reportViolation(new Violation(Promise.NO_ACKNOWLEDGED_WRITE_LOST, description));
                     }
                 });
+    }
+
+    /** Call this when two nodes are down and about to be damaged. */
+    void notePurgedKeys() {
+        for (Key key : keys) {
+            key.wasPurgedBeforeDamage = key.isDeleted
+                    && cluster.nodes().stream().noneMatch(node -> node.isUp() && node.storedRecord(key.name) != null);
+        }
+    }
+
+    /** With two nodes on old files, a purged value looks like a write that only they acknowledged. They keep it, and warn. */
+    private boolean mayReturn(Key key) {
+        return key.wasPurgedBeforeDamage && cluster.coverage().times("old values kept in doubt") > 0;
     }
 
     /** Sends a request to a random member in node1's topology, or to any node that is up while node1 is down. */

@@ -160,6 +160,7 @@ public final class DamageRun {
         site.advance(UNDETECTABLE_WINDOW_MILLIS);
         stop(one);
         stop(other);
+        site.application.notePurgedKeys();
         damageFile(one);
         damageFile(other);
         site.advance(60_000);
