@@ -173,10 +173,13 @@ class Attempt:
         window = self.endpoint.response_time() + self._upload_time
         window += _WINDOW_PER_ITEM * len(self._requests)
         with self._transport.mutex:
-            requests = [request for request in self._requests if request.can_send()]
-            self._unanswered = dict(enumerate(requests, start=1))
-            body = b"".join([request.serialize(self, window) for request in requests])
-            self._lacks_id = any(each.write and not each.write.has_id for each in requests)
+            return self._serialize(window)
+
+    def _serialize(self, window: float) -> bytes:
+        requests = [request for request in self._requests if request.can_send()]
+        self._unanswered = dict(enumerate(requests, start=1))
+        body = b"".join([request.serialize(self, window) for request in requests])
+        self._lacks_id = any(each.write and not each.write.has_id for each in requests)
         self._last_line = len(requests)
         self._sent_bytes = len(body)
         return body

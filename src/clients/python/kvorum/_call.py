@@ -61,14 +61,7 @@ class Call:
         """Ends each request with a result or an error."""
         try:
             await self._prepare()
-            endpoint: Endpoint | None = healthiest(self._untried)
-            while endpoint and (attempt := self._start_attempt(endpoint)):
-                endpoint = await self._wait_or_hedge(attempt) or await self._choose_retry(attempt)
-                if endpoint:
-                    await self._wait_for_windows()
-            if now() >= self._deadline:
-                for attempt in self._open:
-                    attempt.endpoint.avoid()
+            await self._make_attempts()
         except KvorumError as error:
             for request in self.requests:
                 request.end(error)
@@ -95,6 +88,16 @@ class Call:
             # An attempt that the deadline cuts off would turn a definite failure into an unknown.
             if request.deadline.remaining() <= min(0.5, request.timeout / 4):
                 request.give_up()
+
+    async def _make_attempts(self) -> None:
+        endpoint: Endpoint | None = healthiest(self._untried)
+        while endpoint and (attempt := self._start_attempt(endpoint)):
+            endpoint = await self._wait_or_hedge(attempt) or await self._choose_retry(attempt)
+            if endpoint:
+                await self._wait_for_windows()
+        if now() >= self._deadline:
+            for attempt in self._open:
+                attempt.endpoint.avoid()
 
     def _is_active(self) -> bool:
         if all(map(Request.has_ended, self.requests)):

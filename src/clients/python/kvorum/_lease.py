@@ -327,13 +327,16 @@ class Lease:
         transport = self._session.transport
         transport.stop_listeners.add(self._ended.notify_all)
         try:
-            while self.is_held():
-                check_at = await self._renew_if_due()
-                await self._ended.wait_for(lambda: not self.is_held(), check_at)
+            await self._renew_while_held()
         finally:
             transport.stop_listeners.discard(self._ended.notify_all)
             self._lose("The lock's client was closed")
             await self._report_loss()
+
+    async def _renew_while_held(self) -> None:
+        while self.is_held():
+            check_at = await self._renew_if_due()
+            await self._ended.wait_for(lambda: not self.is_held(), check_at)
 
     async def _renew_or_report(self) -> bool:
         if not self.is_held():

@@ -1,5 +1,6 @@
 """The watches that tell a client's waiters when to try a lock. They are only hints."""
 
+from itertools import filterfalse
 from typing import Literal
 
 from ._events import WatchEvent
@@ -101,7 +102,7 @@ class LockWatches:
     def open(self, key: str) -> LockWatch | None:
         """Returns the key's watch, or None if there are too many."""
         with self._transport.mutex:
-            for unused in [each for each in self._watches if not self.get(each)]:
+            for unused in list(filterfalse(self.get, self._watches)):
                 self._watches.pop(unused).stream.stop()
             if key in self._watches or len(self._watches) >= _MAX_WATCHES:
                 return self._watches.get(key)

@@ -2,6 +2,10 @@
 
 Python 3.14 can run a handler between a built-in `__enter__` and its `with` block, and then never
 calls `__exit__` (CPython's bug 148874). It runs none after an `__enter__` written in Python.
+
+From 3.13 on, some jumps back to a loop's start fall outside the enclosing `with` or `try`, and
+handlers run there. That concerns loops and comprehensions that end in an `if`, and on 3.13 `while`
+with a condition. None may stand directly in a block that cleans up, which a test checks.
 """
 
 import _thread

@@ -169,7 +169,10 @@ class Session:
                     if ticket.is_refused:
                         ticket.refuse()
             unsent = requests
-            while unsent:
+            # On Python 3.13, an interrupt at the end of `while unsent` would skip the cleanup.
+            while True:
+                if not unsent:
+                    return
                 if len(unsent) == 1 and unsent[0].has_turn:
                     ready, unsent = unsent, []
                 else:
@@ -177,8 +180,7 @@ class Session:
                     if requests[0].pipeline:
                         await batcher.wait_for_pipeline(requests[0])
                 for request in ready:
-                    if request.write and (delay := request.write.delay()):
-                        await self.runtime.sleep(min(delay, request.deadline.remaining()))
+                    await self._wait_for_window(request)
                 if len(requests) > 1:
                     align_deadlines([request.deadline for request in requests])
                 submission = Submission(ready)
@@ -192,6 +194,10 @@ class Session:
                 batcher.withdraw(submission)
             self._finish(requests)
             raise
+
+    async def _wait_for_window(self, request: Request) -> None:
+        if request.write and (delay := request.write.delay()):
+            await self.runtime.sleep(min(delay, request.deadline.remaining()))
 
     @contextmanager
     def reserve_turns(self, requests: list[Request]) -> Iterator[None]:

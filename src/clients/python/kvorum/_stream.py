@@ -67,7 +67,9 @@ class StreamMonitor:
             for endpoint in watched:
                 transport.suspect(endpoint, probe_interval=_PROBE_INTERVAL)
             transport.probe_unhealthy()
-            for exchange in self._find_unhealthy():
+            with transport.mutex:
+                unhealthy = self._find_unhealthy()
+            for exchange in unhealthy:
                 transport.runtime.network.abort(exchange, "the node is unhealthy")
 
     def _find_unhealthy(self) -> list[Exchange]:
@@ -75,15 +77,14 @@ class StreamMonitor:
         best = min(healths.values())
         quiet_since = now() - _CHECK_INTERVAL
         unhealthy = []
-        with self._transport.mutex:
-            for exchange, tolerated in self._tolerated.items():
-                health = healths[exchange.endpoint]
-                if health < tolerated:
-                    self._tolerated[exchange] = health
-                elif health > tolerated and exchange.active_at < quiet_since:
-                    has_fallen_silent = exchange.status and health is Health.UNRESPONSIVE
-                    if has_fallen_silent or health > best:
-                        unhealthy.append(exchange)
+        for exchange, tolerated in self._tolerated.items():
+            health = healths[exchange.endpoint]
+            if health < tolerated:
+                self._tolerated[exchange] = health
+            elif health > tolerated and exchange.active_at < quiet_since:
+                has_fallen_silent = exchange.status and health is Health.UNRESPONSIVE
+                if has_fallen_silent or health > best:
+                    unhealthy.append(exchange)
         return unhealthy
 
 
@@ -199,11 +200,7 @@ class Stream:
     async def _run(self) -> None:
         self._transport.stop_listeners.add(self._wake)
         try:
-            while not self.has_ended():
-                await self._try_each_endpoint()
-                pause = backoff(self._rounds, first=0.1, longest=2)
-                await self.changed.wait_for(self.has_ended, now() + pause)
-                self._rounds += 1
+            await self._keep_connecting()
         except Exception as error:
             if not self.has_ended():
                 self.failure = error
@@ -214,6 +211,13 @@ class Stream:
                 self.stop()
         if self.failure:
             await self._subscriber.on_failure(self.failure)
+
+    async def _keep_connecting(self) -> None:
+        while not self.has_ended():
+            await self._try_each_endpoint()
+            pause = backoff(self._rounds, first=0.1, longest=2)
+            await self.changed.wait_for(self.has_ended, now() + pause)
+            self._rounds += 1
 
     async def _try_each_endpoint(self) -> None:
         untried = self._transport.endpoints.copy()

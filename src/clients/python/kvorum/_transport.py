@@ -170,14 +170,17 @@ class Transport:
         try:
             with suppress(RejectedError):
                 network.start(probe)
-                while not probe.has_ended:
-                    deadline = probe.sent_at + timeout if probe.is_sent else now() + timeout
-                    await network.wait([probe], deadline - now())
-                    probe.body.clear()
-                    if probe.is_sent and now() >= probe.sent_at + timeout:
-                        probe.fail("timed out")
-                    elif probe.is_resolving and now() >= probe.active_at + timeout:
-                        probe.fail("the name lookup timed out")
+                await self._await_probe(probe, timeout)
         finally:
             network.release(probe)
             endpoint.probing_until = -math.inf
+
+    async def _await_probe(self, probe: Exchange, timeout: float) -> None:
+        while not probe.has_ended:
+            deadline = probe.sent_at + timeout if probe.is_sent else now() + timeout
+            await self.runtime.network.wait([probe], deadline - now())
+            probe.body.clear()
+            if probe.is_sent and now() >= probe.sent_at + timeout:
+                probe.fail("timed out")
+            elif probe.is_resolving and now() >= probe.active_at + timeout:
+                probe.fail("the name lookup timed out")

@@ -116,8 +116,7 @@ class Watch:
 
     def __iter__(self) -> Iterator[WatchEvent]:
         with self:
-            while event := next(self, None):
-                yield event
+            yield from iter(lambda: next(self, None), None)
 
     def close(self) -> None:
         """Ends the watch. Any thread may call this."""

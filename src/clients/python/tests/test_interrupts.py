@@ -1,5 +1,7 @@
 """Signal handlers and finalizers, at each point of a call where the interpreter can run them."""
 
+import ast
+import dis
 import gc
 import itertools
 import signal
@@ -9,17 +11,21 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from inspect import CO_GENERATOR
-from types import FrameType
+from pathlib import Path
+from types import CodeType, FrameType
+from typing import Any, TypeGuard
 
 import pytest
 from conftest import LONG, Mock, run_program, until
 
+import kvorum
 from kvorum import Kvorum, RejectedError
 
 # An interrupt can fall between the creation of a coroutine or a socket and its use.
 pytestmark = pytest.mark.filterwarnings(
     "ignore:coroutine .* was never awaited", "ignore::ResourceWarning"
 )
+PACKAGE = Path(kvorum.__file__).parent
 
 
 class Interrupt(BaseException):
@@ -152,6 +158,42 @@ def test_closing_in_a_signal_handler_lets_all_calls_finish(mock: Mock) -> None:
     finally:
         signal.signal(signal.SIGINT, previous)
     pytest.raises(RejectedError, kv.get, "k").match("closed")
+
+
+def unprotected_jumps(code: CodeType) -> Iterator[tuple[int, int]]:
+    """For each backward jump without an exception handler: its function's line, and its own."""
+    # Python 3.10, for which the types are checked, has neither these entries nor positions.
+    bytecode: Any = dis.Bytecode(code)
+    for step in bytecode:
+        is_protected = any(
+            each.start <= step.offset < each.end for each in bytecode.exception_entries
+        )
+        if step.opname == "JUMP_BACKWARD" and step.positions.lineno and not is_protected:
+            yield code.co_firstlineno, step.positions.lineno
+    for inner in code.co_consts:
+        if isinstance(inner, CodeType):
+            yield from unprotected_jumps(inner)
+
+
+def cleans_up(node: ast.AST) -> TypeGuard[ast.Try | ast.With]:
+    if isinstance(node, ast.Try):
+        caught = [ast.unparse(each.type) for each in node.handlers if each.type]
+        return bool(node.finalbody) or "BaseException" in caught
+    return isinstance(node, ast.With) and not ast.unparse(node.items[0]).startswith("suppress(")
+
+
+@pytest.mark.skipif(sys.version_info < (3, 13), reason="it runs handlers at a jump's target")
+def test_no_signal_in_a_loop_can_skip_a_cleanup() -> None:
+    """Move such a loop into a function. The module `_mutex` explains why."""
+    gaps = []
+    # The event loop's own code is not safe from a handler's exception either.
+    for file in set(PACKAGE.rglob("*.py")) - {PACKAGE / "_io" / "event_loop.py"}:
+        tree = ast.parse(file.read_text(encoding="utf-8"))
+        blocks = [node.body for node in ast.walk(tree) if cleans_up(node)]
+        for start, line in unprotected_jumps(compile(tree, file, "exec")):
+            if any(start < body[0].lineno <= line <= (body[-1].end_lineno or 0) for body in blocks):
+                gaps.append(f"{file.name}:{line}")
+    assert gaps == []
 
 
 def test_a_real_signal_never_leaves_the_mutex_locked(mock: Mock) -> None:

@@ -88,11 +88,14 @@ class BlockingRuntime:
         return start_thread(run, name=name) is not None
 
     def drain(self, exchange: Exchange, keeps_waiting: Callable[[], bool]) -> None:
+        async def wait() -> None:
+            while keeps_waiting():
+                await self.network.wait([exchange], _DRAIN_INTERVAL)
+
         async def receive() -> None:
             try:
                 with suppress(RejectedError):
-                    while keeps_waiting():
-                        await self.network.wait([exchange], _DRAIN_INTERVAL)
+                    await wait()
             finally:
                 self.network.release(exchange)
 

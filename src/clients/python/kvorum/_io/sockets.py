@@ -10,6 +10,7 @@ import socket
 import time
 from collections.abc import Generator, Iterable, Sequence
 from contextlib import suppress
+from itertools import filterfalse
 from typing import Any
 
 from .._endpoints import Endpoint
@@ -90,7 +91,7 @@ class _Connection:
         with self._closing:
             for each in unwanted:
                 each.close()
-            self.sockets = tuple([each for each in self.sockets if each not in unwanted])
+            self.sockets = tuple(filterfalse(unwanted.__contains__, self.sockets))
 
     def _run(self, exchange: Exchange) -> _Steps:
         try:
@@ -98,12 +99,7 @@ class _Connection:
                 yield from self._connect(exchange)
                 if exchange.endpoint.uses_tls:
                     yield from self._handshake(exchange.endpoint)
-            request = exchange.serialize()
-            self._unsent += self._tls.encrypt(request) if self._tls else request
-            while not exchange.has_ended:
-                self._send()
-                yield math.inf
-                self._receive_response(exchange)
+            yield from self._send_and_receive(exchange)
         except OSError as error:
             if _is_interrupt(error):
                 raise
@@ -112,6 +108,14 @@ class _Connection:
             # An interrupt may have dropped data, so nobody can go on with this exchange.
             if not exchange.has_ended:
                 exchange.abort("interrupted")
+
+    def _send_and_receive(self, exchange: Exchange) -> _Steps:
+        request = exchange.serialize()
+        self._unsent += self._tls.encrypt(request) if self._tls else request
+        while not exchange.has_ended:
+            self._send()
+            yield math.inf
+            self._receive_response(exchange)
 
     def _connect(self, exchange: Exchange) -> _Steps:
         lookup = self._resolver.look_up(exchange.endpoint)
