@@ -166,7 +166,12 @@ final class RetryMutants {
                     .in(BATCH, "heedsPlainWrites && ", "entry == null && ")
                     .caughtByTest(
                             SCHEDULES + "retry_at_a_replica_that_missed_the_take_does_not_resurrect_the_value",
-                            "a take must come between the attempts"));
+                            "a take must come between the attempts"),
+            Mutant.of("new-name-forgets-done", "Once its client has a new name, a retry reports no call as done.")
+                    .in(CALLS, "call.birth = null;", "call.birth = null; call.done = HybridTimestamp.ZERO;")
+                    .caughtByTest(
+                            CLIENT + "a_retry_still_reports_an_abandoned_write_as_done_after_the_name_has_changed",
+                            "clocks must go back between the attempts"));
 
     private RetryMutants() {}
 }

@@ -28,7 +28,7 @@ final class KeyCalls {
         private final WriteKind kind;
         private boolean started;
         private boolean repeats;
-        /** The timestamp in the call's id; null while it has no id. */
+        /** The timestamp in the call's id; null while it has no id, or one under a former name of the client. */
         private HybridTimestamp birth;
         /** When the window of its latest attempt closes, or a round is overdue. */
         private HybridTimestamp lapse = HybridTimestamp.ZERO;
@@ -150,9 +150,10 @@ final class KeyCalls {
     /** Notes an attempt whose timestamp is at least {@code from}, and returns the birth up to which it may report the calls as done. */
     HybridTimestamp attempt(Call call, HybridTimestamp from, HybridTimestamp lapse) {
         call.lapse = lapse;
-        call.done = call.birth == null
-                ? HybridTimestamp.ZERO
-                : new HybridTimestamp(oldestAwaited(call, from).birth.packed() - 1);
+        // A call under a former name repeats its "done", because any attempt may be the one that reaches the key.
+        if (call.birth != null) {
+            call.done = new HybridTimestamp(oldestAwaited(call, from).birth.packed() - 1);
+        }
         return call.done;
     }
 
@@ -172,7 +173,7 @@ final class KeyCalls {
     /** Marks the calls that this successful call has replaced. No attempt of a call that it reported as done can win over it any more. */
     void replaceEarlier(Call call, HybridTimestamp written, QuorumResult quorumResult) {
         for (Call earlier : born) {
-            if (earlier.birth.compareTo(call.done) > 0) {
+            if (call.birth == null || earlier.birth.compareTo(call.done) > 0) {
                 break;
             }
             if (earlier.replacement == null && call.kind.replaces(earlier.kind)) {
@@ -198,7 +199,6 @@ final class KeyCalls {
     void forgetBirths() {
         for (Call call : born) {
             call.birth = null;
-            call.done = HybridTimestamp.ZERO;
         }
         born.clear();
         ofAnyKind.lastAbandoned = HybridTimestamp.ZERO;

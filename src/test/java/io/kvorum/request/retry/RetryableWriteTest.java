@@ -130,4 +130,20 @@ class RetryableWriteTest {
         assertThat(List.of(before.birth().millis(), after.birth().millis())).containsExactly(NOW + 8_000, NOW);
         assertThat(after.client()).isNotEqualTo(before.client());
     }
+
+    @Test
+    void a_retry_still_reports_an_abandoned_write_as_done_after_the_name_has_changed() {
+        nanos += 8_000 * MILLI;
+        RetryableWrite abandoned = ids.begin("k", PUT);
+        WriteId stray = send(abandoned).id();
+        abandoned.end();
+        RetryableWrite later = ids.begin("k", ROUND);
+        send(later);
+        ids.hear(NOW, nanos);
+
+        Attempt retry = send(later);
+
+        assertThat(retry.id().client()).isEqualTo(stray.client());
+        assertThat(retry.done()).isGreaterThanOrEqualTo(stray.birth());
+    }
 }
