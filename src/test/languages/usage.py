@@ -2,6 +2,7 @@
 
 import re
 from collections import defaultdict
+from contextlib import suppress
 from pathlib import Path
 from statistics import median
 
@@ -31,13 +32,21 @@ def levels_off(samples: list[float], allowed_growth: float) -> bool:
     return last - middle <= allowed_growth
 
 
+def open_files(pid: int) -> set[tuple[str, Path]]:
+    """Each descriptor with its target, which tells one socket from a later one with the same number."""
+    files = set()
+    for link in Path("/proc", str(pid), "fd").iterdir():
+        with suppress(FileNotFoundError):
+            files.add((link.name, link.readlink()))
+    return files
+
+
 async def measure(pid: int) -> dict[str, float]:
     process = Path("/proc", str(pid))
     status = dict(re.findall(r"(?m)^(\w+):\s+(\S+)", (process / "status").read_text()))
     figures = {
         "resident MiB": int(status["VmRSS"]) / 1024,
         "threads": int(status["Threads"]),
-        "descriptors": len(list((process / "fd").iterdir())),
     }
     if status["Name"] == "java":
         # The histogram follows a full collection, and ends with the total of bytes.
@@ -49,14 +58,24 @@ class Usage:
     def __init__(self, pids: dict[str, int], table: Path) -> None:
         self._pids, self._table = pids, table
         self._samples: defaultdict[tuple[str, str], list[float]] = defaultdict(list)
+        self._open_files = {pid: open_files(pid) for pid in pids.values()}
         table.write_text("seconds,process,resource,value\n")
 
     async def sample(self, seconds: float) -> None:
         with self._table.open("a") as table:
             for process, pid in self._pids.items():
-                for resource, value in (await measure(pid)).items():
+                figures = {"descriptors": self._count_lasting_descriptors(pid)} | await measure(pid)
+                for resource, value in figures.items():
                     self._samples[process, resource].append(value)
                     print(f"{seconds:.0f},{process},{resource},{value:.1f}", file=table)
+
+    def _count_lasting_descriptors(self, pid: int) -> float:
+        """Counts those that were already open a round ago, as a leaked one is.
+
+        A round's last step can leave 90 idle connections in a node's pools, which close 20 seconds later.
+        """
+        before, self._open_files[pid] = self._open_files[pid], open_files(pid)
+        return len(before & self._open_files[pid])
 
     def report(self) -> None:
         print("medians of the first, middle and last third of the run:")
