@@ -106,10 +106,8 @@ class Attempt:
         if not self.has_ended and self._started is self.exchange:
             if self._lacks_id or self._sent_bytes > _MAX_ABANDONED_BYTES:
                 self.close()
-                # The node may be healthy, and a write without an id cannot leave a frozen one.
-                if not self._lacks_id:
-                    self.endpoint.avoid()
-                # The next call probes, because a task that starts as asyncio.run() ends would hang.
+                # The node may be healthy, so a probe decides. The next call starts it, because a
+                # task that starts as asyncio.run() ends would hang.
                 self.endpoint.is_suspect = True
                 return
             self.has_ended = self._is_abandoned = True

@@ -101,8 +101,8 @@ def test_an_upload_or_a_write_without_an_id_ends_with_its_call(
     monkeypatch.setattr("kvorum._endpoints._FIRST_BACKOFF", LONG)
     monkeypatch.setattr(one, "verify_request", accept)
     asyncio.run(main())
-    # Without an id, a write that moved to a frozen node could not move back.
-    assert (two if has_ids else one).items[-1]["value"] == "later"
+    # A cancellation says nothing about the node, and the other one could be frozen.
+    assert one.items[-1]["value"] == "later"
 
 
 @pytest.mark.parametrize("timeout", [3600, 1e18, math.inf, timedelta.max])
