@@ -488,6 +488,7 @@ var RetryableWrite = class {
   #hasWindows;
   #id = "";
   #birth = 0n;
+  #done = 0n;
   #idsLeft;
   #attemptedAt = 0;
   #minWindow = 0;
@@ -539,7 +540,8 @@ var RetryableWrite = class {
     this.#inDoubt.set(attempt, closes);
     this.#attemptedAt = now();
     if (!this.#id) return void 0;
-    const fields = { id: this.#id, done: format(this.#oldestBirth() - 1n) };
+    this.#done = latest([isFirst ? 0n : this.#done, this.#oldestBirth() - 1n]);
+    const fields = { id: this.#id, done: format(this.#done) };
     if (isFirst && !this.#cluster.transport.mayResend) fields.first = true;
     if (closes) fields.window = `${format(opens)}-${format(closes)}`;
     return fields;

@@ -112,6 +112,7 @@ export class RetryableWrite {
   #hasWindows;
   #id = '';
   #birth = 0n;
+  #done = 0n;
   #idsLeft;
   #attemptedAt = 0;
   #minWindow = 0;
@@ -170,8 +171,10 @@ export class RetryableWrite {
     this.#attemptedAt = now();
     if (!this.#id) return undefined;
 
+    // Births under a new name are earlier, and must not take back what this id has reported.
+    this.#done = latest([isFirst ? 0n : this.#done, this.#oldestBirth() - 1n]);
     /** @type {Json} */
-    const fields = { id: this.#id, done: format(this.#oldestBirth() - 1n) };
+    const fields = { id: this.#id, done: format(this.#done) };
     if (isFirst && !this.#cluster.transport.mayResend) fields.first = true;
     if (closes) fields.window = `${format(opens)}-${format(closes)}`;
     return fields;

@@ -6,7 +6,7 @@ import { inspect } from 'node:util';
 import { ConditionFailedError, Operation, RejectedError, UnavailableError, UnknownOutcomeError } from 'kvorum';
 import { parse, stringify } from '../src/json.js';
 import { wait } from '../src/time.js';
-import { packed, WriteIds } from '../src/writes.js';
+import { packed, RetryableWrite, WriteIds } from '../src/writes.js';
 import { connect, mock, problem, stopClock, until } from './support.js';
 
 /** @import { Json, MockNode, Step } from './support.js' */
@@ -335,6 +335,23 @@ test('ids get a new name when the cluster\'s clock is set back', () => {
   const [name, born] = [ids.name, ids.tick()];
   ids.hear(1_700_000_000_000, performance.now());
   assert(ids.name !== name && ids.tick() < born);
+});
+
+test('a write under a new name does not lower the done of a retry', () => {
+  const writeIds = new WriteIds();
+  /** @type {any} */
+  const cluster = { writeIds, transport: {}, settings: { retryWrites: true } };
+  const [write, other] = [0, 1].map(() => new RetryableWrite(cluster, Operation.add('k')));
+  const [first, retry, limits] = [{}, {}, { window: 100, remaining: 1000 }];
+  write.concurrentCalls = new Map([[{ write: other }, null]]);
+  writeIds.hear(1_800_000_000_000, performance.now());
+  const done = write.beginAttempt(first, limits)?.done;
+  writeIds.hear(1_700_000_000_000, performance.now());
+  other.beginAttempt({}, limits);
+  assert.equal(write.beginAttempt(retry, limits)?.done, done);
+  write.recordNotApplied(first);
+  write.recordNotApplied(retry);
+  assert(write.beginAttempt({}, limits)?.done < done);
 });
 
 test('only integers that a number would round become bigints', () => {

@@ -115,6 +115,7 @@ class Write:
         self._key = key
         self._is_plain = plain
         self._id = ""
+        self._done = 0
         self._refused_ids = 0 if retry else MAX_REFUSED_IDS
         self._begun_at = 0.0
         self._min_window = 0.0
@@ -150,7 +151,9 @@ class Write:
         if not self._id:
             return {}
 
-        fields: Json = {"id": self._id, "done": unpacked(self._ids.oldest_birth(self._key) - 1)}
+        # Births under a new name are earlier, and must not take back what this id has reported.
+        self._done = max(self._done if repeats else 0, self._ids.oldest_birth(self._key) - 1)
+        fields: Json = {"id": self._id, "done": unpacked(self._done)}
         if not repeats:
             fields["first"] = True
         if self._is_plain:

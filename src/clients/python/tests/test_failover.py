@@ -449,6 +449,20 @@ def test_ids_get_a_new_name_when_the_clusters_clock_is_set_back() -> None:
     assert ids.name != name and ids.tick() < born
 
 
+def test_a_write_under_a_new_name_does_not_lower_the_done_of_a_retry() -> None:
+    ids = WriteIds()
+    ids.hear(1_800_000_000_000, float("inf"))
+    write = Write(ids, "k", plain=False, retry=True)
+    first = write.begin("first", 1, LONG)
+    ids.knows_time = False
+    ids.hear(1_700_000_000_000, float("inf"))
+    Write(ids, "k", plain=False, retry=True).begin("other", 1, LONG)
+    assert write.begin("retry", 1, LONG)["done"] == first["done"]
+    write.refused("first")
+    write.refused("retry")
+    assert write.begin("new id", 1, LONG)["done"] < first["done"]
+
+
 def test_a_token_file_is_read_again(mock: Mock, tmp_path: Path) -> None:
     node, file = mock(), tmp_path / "token"
     file.write_text("old\r\n")
