@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { inspect } from 'node:util';
 import { ConditionFailedError, Operation, RejectedError, UnavailableError, UnknownOutcomeError } from 'kvorum';
 import { parse, stringify } from '../src/json.js';
+import { Operation as InternalOperation } from '../src/operations.js';
 import { wait } from '../src/time.js';
 import { packed, RetryableWrite, WriteIds } from '../src/writes.js';
 import { connect, mock, problem, stopClock, until } from './support.js';
@@ -341,7 +342,7 @@ test('a write under a new name does not lower the done of a retry', () => {
   const writeIds = new WriteIds();
   /** @type {any} */
   const cluster = { writeIds, transport: {}, settings: { retryWrites: true } };
-  const [write, other] = [0, 1].map(() => new RetryableWrite(cluster, Operation.add('k')));
+  const [write, other] = [0, 1].map(() => new RetryableWrite(cluster, InternalOperation.add('k')));
   const [first, retry, limits] = [{}, {}, { window: 100, remaining: 1000 }];
   write.concurrentCalls = new Map([[{ write: other }, null]]);
   writeIds.hear(1_800_000_000_000, performance.now());
