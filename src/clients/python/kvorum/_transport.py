@@ -30,6 +30,22 @@ _ABANDONED_LIFETIME = 5
 _PROBE_PATH = "/health/live"
 
 
+class _LenientProbe(Exchange):
+    """Probes an endpoint that has failed no call, so only silence counts against it.
+
+    A proxy that passes all calls may still refuse a probe, or hang up on it.
+    """
+
+    def receive_eof(self) -> None:
+        self.abort("the connection was closed")
+
+    def fail(self, cause: str | Exception) -> None:
+        if self.is_sent and isinstance(cause, OSError):
+            self.abort("the connection was reset")
+        else:
+            super().fail(cause)
+
+
 class Transport:
     def __init__(self, settings: Settings, runtime: Runtime) -> None:
         self.settings = settings
@@ -103,8 +119,10 @@ class Transport:
 
     def probe_unhealthy(self) -> None:
         for endpoint in self.endpoints:
-            if endpoint.is_unresponsive or endpoint.is_sick or endpoint.is_suspect:
+            if endpoint.is_unresponsive or endpoint.is_sick:
                 self._probe_if_due(endpoint, _RECOVERY_PROBE_INTERVAL)
+            elif endpoint.is_suspect:
+                self._probe_if_due(endpoint, _RECOVERY_PROBE_INTERVAL, is_lenient=True)
 
     def suspect(
         self, endpoint: Endpoint, *, probe_interval: float = _SUSPECT_PROBE_INTERVAL
@@ -155,18 +173,23 @@ class Transport:
         self._abandoned.add(exchange)
         self.runtime.drain(exchange, keeps_waiting)
 
-    def _probe_if_due(self, endpoint: Endpoint, interval: float) -> None:
+    def _probe_if_due(
+        self, endpoint: Endpoint, interval: float, *, is_lenient: bool = False
+    ) -> None:
         timeout = max(self.settings.connect_timeout, endpoint.response_time())
         with self.mutex:
             if now() < max(endpoint.probing_until, endpoint.probed_at + interval):
                 return
             endpoint.probed_at = now()
             endpoint.probing_until = now() + self.settings.connect_timeout + timeout
-        self.runtime.spawn(lambda: self._probe(endpoint, timeout), name="kvorum-probe")
+        self.runtime.spawn(lambda: self._probe(endpoint, timeout, is_lenient), name="kvorum-probe")
 
-    async def _probe(self, endpoint: Endpoint, timeout: float) -> None:
+    async def _probe(self, endpoint: Endpoint, timeout: float, is_lenient: bool) -> None:
         network = self.runtime.network
-        probe = self.create_probe(endpoint)
+        if is_lenient:
+            probe: Exchange = _LenientProbe(endpoint, _PROBE_PATH, {}, on_head=self.read_head)
+        else:
+            probe = self.create_probe(endpoint)
         try:
             with suppress(RejectedError):
                 network.start(probe)

@@ -147,7 +147,7 @@ def test_a_call_follows_a_name_that_has_moved_although_its_lookup_is_slow(
     mock: Mock, connect: Connect, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     # The last call could otherwise share a probe's lookup from before the move.
-    monkeypatch.setattr("kvorum._transport.Transport._probe_if_due", lambda *_: None)
+    monkeypatch.setattr("kvorum._transport.Transport._probe_if_due", lambda *_, **__: None)
     kv = connect(f"kv.test:{mock().server_port}", connect_timeout=LONG)
     names = NameServer(monkeypatch)
     names.address = None

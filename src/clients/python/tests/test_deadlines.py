@@ -4,6 +4,7 @@ import asyncio
 import math
 import select
 import socket
+import struct
 import threading
 from contextlib import suppress
 from datetime import timedelta
@@ -14,6 +15,7 @@ from conftest import LONG, Connect, Mock, until
 
 from kvorum import AsyncKvorum, KvorumError
 from kvorum._endpoints import Endpoint
+from kvorum._http import Exchange
 from kvorum._io.pool import Pool
 
 
@@ -103,6 +105,57 @@ def test_an_upload_or_a_write_without_an_id_ends_with_its_call(
     asyncio.run(main())
     # A cancellation says nothing about the node, and the other one could be frozen.
     assert one.items[-1]["value"] == "later"
+
+
+@pytest.mark.parametrize("refusal", ["503", "close", "reset"])
+def test_a_proxy_may_refuse_the_probe_after_a_cancelled_upload(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch, refusal: str
+) -> None:
+    def accept(connection: socket.socket, _: object) -> bool:
+        accepted.append(connection)
+        return True
+
+    def refuse(handler: Any) -> None:
+        # A later response would clear whatever the refusal did to the node's health.
+        was_read.wait(LONG)
+        if refusal == "503":
+            handler.answer(503, b"<html>")
+            return
+        handler.close_connection = True
+        if refusal == "reset":
+            handler.connection.setsockopt(
+                socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0)
+            )
+            handler.connection.close()
+            handler.rfile.close()
+
+    def record_close(exchange: Exchange) -> None:
+        close(exchange)
+        if was_read.is_set():
+            probed.set()
+
+    async def main() -> None:
+        async with AsyncKvorum(one.url, two.url, timeout=10 * LONG) as kv:
+            await kv.get("k")
+            put = asyncio.ensure_future(kv.put("k", "x" * 100_000))
+            await asyncio.to_thread(until, lambda: len(one.items) == 2)
+            put.cancel()
+            await asyncio.to_thread(select.select, accepted, [], [], LONG)
+            await kv.get("k")
+            was_read.set()
+            assert await asyncio.to_thread(probed.wait, LONG)
+            await kv.put("j", "later")
+
+    accepted: list[socket.socket] = []
+    close, probed, was_read = Exchange.close, threading.Event(), threading.Event()
+    one, two = mock(), mock()
+    one.script = ["ok", one.hang, "ok"]
+    monkeypatch.setattr("kvorum._endpoints._MIN_RESPONSE_TIME", LONG)
+    monkeypatch.setattr(one, "verify_request", accept)
+    monkeypatch.setattr(one.RequestHandlerClass, "do_GET", refuse)
+    monkeypatch.setattr(Exchange, "close", record_close)
+    asyncio.run(main())
+    assert one.items[-1]["value"] == "later" and not two.items
 
 
 @pytest.mark.parametrize("timeout", [3600, 1e18, math.inf, timedelta.max])
