@@ -58,6 +58,9 @@ class Exchange:
 
         # Whether it is waiting for the addresses of its host.
         self.is_resolving = False
+        # Whether a hang-up or a 5xx is not held against the endpoint. That suits a probe that no
+        # call waits for: a proxy that passes all calls may still refuse probes.
+        self.is_lenient = False
         self.is_sent = False
         self.sent_at = 0.0
         self.responded_at = 0.0
@@ -134,7 +137,8 @@ class Exchange:
         """Ends the exchange through the fault of the endpoint."""
         self.keeps_alive = False
         if not self.has_ended:
-            self.endpoint.is_unresponsive = True
+            if not (self.is_lenient and self.is_sent):
+                self.endpoint.is_unresponsive = True
             summary = "no response" if self.is_sent else "no connection"
             self.error = f"{summary} ({str(cause) or type(cause).__name__})"
 

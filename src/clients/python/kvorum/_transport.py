@@ -30,22 +30,6 @@ _ABANDONED_LIFETIME = 5
 _PROBE_PATH = "/health/live"
 
 
-class _LenientProbe(Exchange):
-    """Probes an endpoint that has failed no call, so only silence counts against it.
-
-    A proxy that passes all calls may still refuse a probe, or hang up on it.
-    """
-
-    def receive_eof(self) -> None:
-        self.abort("the connection was closed")
-
-    def fail(self, cause: str | Exception) -> None:
-        if self.is_sent and isinstance(cause, OSError):
-            self.abort("the connection was reset")
-        else:
-            super().fail(cause)
-
-
 class Transport:
     def __init__(self, settings: Settings, runtime: Runtime) -> None:
         self.settings = settings
@@ -114,7 +98,7 @@ class Transport:
     def _read_probe_head(self, probe: Exchange) -> None:
         self.read_head(probe)
         # Any other response will do, because not every proxy forwards probes.
-        if probe.status >= 500:
+        if probe.status >= 500 and not probe.is_lenient:
             probe.endpoint.is_sick = True
 
     def probe_unhealthy(self) -> None:
@@ -125,21 +109,25 @@ class Transport:
                 self._probe_if_due(endpoint, _RECOVERY_PROBE_INTERVAL, is_lenient=True)
 
     def suspect(
-        self, endpoint: Endpoint, *, probe_interval: float = _SUSPECT_PROBE_INTERVAL
+        self,
+        endpoint: Endpoint,
+        *,
+        probe_interval: float = _SUSPECT_PROBE_INTERVAL,
+        is_lenient: bool = False,
     ) -> None:
         """To be called again and again while somebody waits for the endpoint.
 
         It counts as unresponsive as soon as another one responds while its probe is overdue.
         A slow cluster or a slow client does not cause that.
         """
-        self._probe_if_due(endpoint, probe_interval)
+        self._probe_if_due(endpoint, probe_interval, is_lenient=is_lenient)
         overdue_at = endpoint.probed_at + endpoint.response_time() / 2
         is_overdue = overdue_at < now() < endpoint.probing_until
         if not is_overdue or endpoint.heard_at >= endpoint.probed_at:
             return
         others = [other for other in self.endpoints if other is not endpoint]
         for other in sorted(others, key=Endpoint.health)[:2]:
-            self._probe_if_due(other, probe_interval)
+            self._probe_if_due(other, probe_interval, is_lenient=is_lenient)
             if other.heard_at > overdue_at and endpoint.heard_at < endpoint.probed_at:
                 endpoint.is_unresponsive = True
 
@@ -158,7 +146,7 @@ class Transport:
                 return False
             silence = now() - exchange.active_at
             if silence >= endpoint.response_time() / 2:
-                self.suspect(endpoint)
+                self.suspect(endpoint, is_lenient=True)
             if silence >= OVERDUE * endpoint.response_time():
                 endpoint.avoid()
             return True
@@ -170,6 +158,7 @@ class Transport:
             return
         if not exchange.is_sent:
             exchange.replace_with_get(_PROBE_PATH)
+            exchange.is_lenient = True
         self._abandoned.add(exchange)
         self.runtime.drain(exchange, keeps_waiting)
 
@@ -186,10 +175,8 @@ class Transport:
 
     async def _probe(self, endpoint: Endpoint, timeout: float, is_lenient: bool) -> None:
         network = self.runtime.network
-        if is_lenient:
-            probe: Exchange = _LenientProbe(endpoint, _PROBE_PATH, {}, on_head=self.read_head)
-        else:
-            probe = self.create_probe(endpoint)
+        probe = self.create_probe(endpoint)
+        probe.is_lenient = is_lenient
         try:
             with suppress(RejectedError):
                 network.start(probe)
@@ -204,6 +191,7 @@ class Transport:
             await self.runtime.network.wait([probe], deadline - now())
             probe.body.clear()
             if probe.is_sent and now() >= probe.sent_at + timeout:
+                probe.is_lenient = False
                 probe.fail("timed out")
             elif probe.is_resolving and now() >= probe.active_at + timeout:
                 probe.fail("the name lookup timed out")

@@ -14,6 +14,7 @@ import pytest
 from conftest import LONG, Connect, Mock, until
 
 from kvorum import AsyncKvorum, KvorumError
+from kvorum._attempt import Attempt
 from kvorum._endpoints import Endpoint
 from kvorum._http import Exchange
 from kvorum._io.pool import Pool
@@ -156,6 +157,41 @@ def test_a_proxy_may_refuse_the_probe_after_a_cancelled_upload(
     monkeypatch.setattr(Exchange, "close", record_close)
     asyncio.run(main())
     assert one.items[-1]["value"] == "later" and not two.items
+
+
+@pytest.mark.parametrize("is_connecting", [True, False])
+def test_a_proxy_may_hang_up_on_the_probe_after_a_cancelled_read(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch, is_connecting: bool
+) -> None:
+    def hang_up(handler: Any) -> None:
+        handler.close_connection = True
+
+    def record_fail(exchange: Exchange, cause: str | Exception) -> None:
+        fail(exchange, cause)
+        probed.set()
+
+    def cancel_on_start(attempt: Attempt) -> None:
+        start(attempt)
+        if is_connecting and reads:
+            reads.pop().cancel()
+
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            reads.append(asyncio.ensure_future(kv.get("k")))
+            if not is_connecting:
+                await asyncio.to_thread(until, lambda: node.items)
+                reads.pop().cancel()
+            assert await asyncio.to_thread(probed.wait, LONG)
+            assert await kv.get("k") == 1
+
+    reads: list[asyncio.Future[Any]] = []
+    fail, start, probed = Exchange.fail, Attempt.start, threading.Event()
+    node = mock()
+    node.script = ["ok"] if is_connecting else [node.hang, "ok"]
+    monkeypatch.setattr(node.RequestHandlerClass, "do_GET", hang_up)
+    monkeypatch.setattr(Exchange, "fail", record_fail)
+    monkeypatch.setattr(Attempt, "start", cancel_on_start)
+    asyncio.run(main())
 
 
 @pytest.mark.parametrize("timeout", [3600, 1e18, math.inf, timedelta.max])
