@@ -856,6 +856,11 @@ var Exchange = class {
   /** Whether the request may have reached a node. */
   isSent = false;
   isClosed = false;
+  /**
+   * Whether a hang-up or a 5xx is not held against the endpoint. That suits a probe that no call
+   * waits for: a proxy that passes all calls may still refuse probes.
+   */
+  isLenient = false;
   activeAt = now();
   #cluster;
   #removeAbortListener = () => {
@@ -903,7 +908,7 @@ var Exchange = class {
   async probe() {
     await this.#request("/health/live", { method: "GET", headers: {} });
     await this.text();
-    if (this.status >= 500) this.endpoint.isSick = true;
+    if (this.status >= 500 && !this.isLenient) this.endpoint.isSick = true;
     this.#response = void 0;
   }
   /**
@@ -979,7 +984,8 @@ var Exchange = class {
     if (this.isClosed) return new ConnectionError("the request was aborted");
     const cause = error?.cause ?? error;
     if (isConnectFailure(cause)) this.isSent = false;
-    this.endpoint.isUnresponsive = true;
+    if (this.isLenient && !isConnectFailure(cause)) this.endpoint.silentSince = void 0;
+    else this.endpoint.isUnresponsive = true;
     const detail = cause?.message?.trim() || cause?.code;
     return new ConnectionError(`${this.isSent ? "no response" : "no connection"} (${detail})`);
   }
@@ -1023,7 +1029,8 @@ var HealthChecks = class {
     this.#cluster.schedule(REVIEW_INTERVAL, () => {
       this.#monitored.delete(endpoint);
       if (endpoint.silentSince !== silentSince) return;
-      if (now() - silentSince >= latencyLimit / 2) this.suspect(endpoint, PROBE_INTERVAL);
+      if (now() - silentSince >= latencyLimit / 2)
+        this.suspect(endpoint, PROBE_INTERVAL, { isLenient: true });
       this.monitorSilence(endpoint);
     });
   }
@@ -1034,15 +1041,15 @@ var HealthChecks = class {
    * @param {Endpoint} endpoint
    * @param {number} interval the least time between two probes
    */
-  suspect(endpoint, interval) {
-    this.#probeIfDue(endpoint, interval);
+  suspect(endpoint, interval, { isLenient = false } = {}) {
+    this.#probeIfDue(endpoint, interval, { isLenient });
     const overdueAt = endpoint.probedAt + endpoint.latencyLimit / 2;
     const isUnanswered = endpoint.isBeingProbed && endpoint.respondedAt < endpoint.probedAt;
     if (!isUnanswered || now() <= overdueAt) return;
     const others = this.#cluster.endpoints.filter((other) => other !== endpoint);
     others.sort((a, b) => a.rank - b.rank);
     for (const other of others.slice(0, COMPARED_ENDPOINTS)) {
-      this.#probeIfDue(other, interval);
+      this.#probeIfDue(other, interval, { isLenient });
       if (other.respondedAt > overdueAt) endpoint.isUnresponsive = true;
     }
   }
@@ -1050,15 +1057,19 @@ var HealthChecks = class {
    * @param {Endpoint} endpoint
    * @param {number} interval
    */
-  #probeIfDue(endpoint, interval) {
+  #probeIfDue(endpoint, interval, { isLenient = false } = {}) {
     if (!endpoint.isBeingProbed && now() - endpoint.probedAt >= interval)
-      void this.#probe(endpoint);
+      void this.#probe(endpoint, isLenient);
   }
-  /** @param {Endpoint} endpoint */
-  async #probe(endpoint) {
+  /**
+   * @param {Endpoint} endpoint
+   * @param {boolean} isLenient
+   */
+  async #probe(endpoint, isLenient) {
     endpoint.isBeingProbed = true;
     endpoint.probedAt = now();
     const exchange = new Exchange(this.#cluster, endpoint, this.#cluster.signal);
+    exchange.isLenient = isLenient;
     const timeout = Math.max(MIN_PROBE_TIMEOUT, endpoint.latencyLimit);
     const hasEnded = await wait(exchange.probe(), timeout, { ref: false });
     if (!hasEnded) endpoint.isUnresponsive = true;
@@ -1871,6 +1882,7 @@ var Attempt = class {
       this.close();
       if (cluster.signal.aborted) return;
       const probe = new Exchange(cluster, this.endpoint);
+      probe.isLenient = true;
       await this.#drain(probe, Promise.allSettled([probe.probe()]));
     } else {
       await this.#drain(this.#exchange, this.#ended.promise);

@@ -114,6 +114,7 @@ export class Attempt {
       this.close();
       if (cluster.signal.aborted) return;
       const probe = new Exchange(cluster, this.endpoint);
+      probe.isLenient = true;
       await this.#drain(probe, Promise.allSettled([probe.probe()]));
     } else {
       await this.#drain(this.#exchange, this.#ended.promise);

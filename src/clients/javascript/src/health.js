@@ -43,7 +43,8 @@ export class HealthChecks {
     this.#cluster.schedule(REVIEW_INTERVAL, () => {
       this.#monitored.delete(endpoint);
       if (endpoint.silentSince !== silentSince) return;
-      if (now() - silentSince >= latencyLimit / 2) this.suspect(endpoint, PROBE_INTERVAL);
+      if (now() - silentSince >= latencyLimit / 2)
+        this.suspect(endpoint, PROBE_INTERVAL, { isLenient: true });
       this.monitorSilence(endpoint);
     });
   }
@@ -55,15 +56,15 @@ export class HealthChecks {
    * @param {Endpoint} endpoint
    * @param {number} interval the least time between two probes
    */
-  suspect(endpoint, interval) {
-    this.#probeIfDue(endpoint, interval);
+  suspect(endpoint, interval, { isLenient = false } = {}) {
+    this.#probeIfDue(endpoint, interval, { isLenient });
     const overdueAt = endpoint.probedAt + endpoint.latencyLimit / 2;
     const isUnanswered = endpoint.isBeingProbed && endpoint.respondedAt < endpoint.probedAt;
     if (!isUnanswered || now() <= overdueAt) return;
     const others = this.#cluster.endpoints.filter((other) => other !== endpoint);
     others.sort((a, b) => a.rank - b.rank);
     for (const other of others.slice(0, COMPARED_ENDPOINTS)) {
-      this.#probeIfDue(other, interval);
+      this.#probeIfDue(other, interval, { isLenient });
       if (other.respondedAt > overdueAt) endpoint.isUnresponsive = true;
     }
   }
@@ -72,16 +73,20 @@ export class HealthChecks {
    * @param {Endpoint} endpoint
    * @param {number} interval
    */
-  #probeIfDue(endpoint, interval) {
+  #probeIfDue(endpoint, interval, { isLenient = false } = {}) {
     if (!endpoint.isBeingProbed && now() - endpoint.probedAt >= interval)
-      void this.#probe(endpoint);
+      void this.#probe(endpoint, isLenient);
   }
 
-  /** @param {Endpoint} endpoint */
-  async #probe(endpoint) {
+  /**
+   * @param {Endpoint} endpoint
+   * @param {boolean} isLenient
+   */
+  async #probe(endpoint, isLenient) {
     endpoint.isBeingProbed = true;
     endpoint.probedAt = now();
     const exchange = new Exchange(this.#cluster, endpoint, this.#cluster.signal);
+    exchange.isLenient = isLenient;
     const timeout = Math.max(MIN_PROBE_TIMEOUT, endpoint.latencyLimit);
     // The exchange itself records a response or a failure in the endpoint.
     const hasEnded = await wait(exchange.probe(), timeout, { ref: false });

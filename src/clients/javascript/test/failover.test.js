@@ -4,11 +4,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { inspect } from 'node:util';
 import { ConditionFailedError, Operation, RejectedError, UnavailableError, UnknownOutcomeError } from 'kvorum';
+import { Endpoint } from '../src/endpoints.js';
+import { Exchange } from '../src/exchange.js';
 import { parse, stringify } from '../src/json.js';
 import { Operation as InternalOperation } from '../src/operations.js';
 import { wait } from '../src/time.js';
 import { packed, RetryableWrite, WriteIds } from '../src/writes.js';
-import { connect, mock, problem, stopClock, until } from './support.js';
+import { connect, LONG, mock, problem, stopClock, until } from './support.js';
 
 /** @import { Json, MockNode, Step } from './support.js' */
 
@@ -162,6 +164,25 @@ for (const fault of /** @type {const} */ (['frozen', 'sick'])) {
     await kv.put('large', 'x'.repeat(600_000));
     await kv.put('next', 2);
     assert.deepEqual([one, two].map((node) => node.items.map((item) => item.key)), [['k', 'large'], ['large', 'next']]);
+  });
+}
+
+for (const refusal of ['drop', 503]) {
+  test(`a proxy may refuse the probe after an aborted call, by ${refusal}`, async (t) => {
+    const abort = new AbortController();
+    const [one, two] = [await mock(t, 'ok', () => (abort.abort(), 'hang'), 'ok'), await mock(t)];
+    const [kv, advance] = [connect(t, [one, two]), stopClock(t)];
+    const probe = t.mock.method(Exchange.prototype, 'probe');
+    t.mock.getter(Endpoint.prototype, 'latencyLimit', () => LONG);
+    one.probeStep = refusal;
+    await kv.get('k');
+    await assert.rejects(kv.get('k', { signal: abort.signal }), { name: 'AbortError' });
+    // Long enough for a probe, but not for the aborted call to be overdue.
+    advance(LONG / 2);
+    await until(() => probe.mock.callCount());
+    await Promise.allSettled([probe.mock.calls[0].result]);
+    await kv.get('k');
+    assert.deepEqual([one.items.length, two.items.length], [3, 0]);
   });
 }
 

@@ -90,6 +90,8 @@ export class MockNode {
   hasIds = true;
   sick = false;
   frozen = false;
+  /** @type {Step} */
+  probeStep = 'ok';
   /** @type {Json[]} */
   items = [];
   /** @type {unknown[][]} */
@@ -127,7 +129,7 @@ export class MockNode {
       return this.stream.forEach((piece) => (piece === null ? response.end() : response.write(piece)));
     }
     let step = items.length && this.script.length > 1 ? this.script.shift() : this.script[0];
-    if (!items.length) step = 'ok';
+    if (!items.length) step = this.probeStep;
     if (typeof step === 'function') step = await step(items);
     if (typeof step === 'number') return response.writeHead(step).end('{"code":"not_found","status":404}');
     if (step === 'drop') return response.destroy();

@@ -13,6 +13,11 @@ export class Exchange {
     /** Whether the request may have reached a node. */
     isSent: boolean;
     isClosed: boolean;
+    /**
+     * Whether a hang-up or a 5xx is not held against the endpoint. That suits a probe that no call
+     * waits for: a proxy that passes all calls may still refuse probes.
+     */
+    isLenient: boolean;
     activeAt: number;
     endpoint: import("./endpoints.js").Endpoint;
     /** The response's status, or 0 before there is one. */

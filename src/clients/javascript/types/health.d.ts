@@ -21,7 +21,9 @@ export class HealthChecks {
      * @param {Endpoint} endpoint
      * @param {number} interval the least time between two probes
      */
-    suspect(endpoint: Endpoint, interval: number): void;
+    suspect(endpoint: Endpoint, interval: number, { isLenient }?: {
+        isLenient?: boolean | undefined;
+    }): void;
     #private;
 }
 import type { Endpoint } from './endpoints.js';
