@@ -857,8 +857,8 @@ var Exchange = class {
   isSent = false;
   isClosed = false;
   /**
-   * Whether a hang-up or a 5xx is not held against the endpoint. That suits a probe that no call
-   * waits for: a proxy that passes all calls may still refuse probes.
+   * Whether a hang-up only makes calls avoid the endpoint. That suits a probe that no call waits
+   * for: behind a proxy that drops probes, an unresponsive endpoint never recovers.
    */
   isLenient = false;
   activeAt = now();
@@ -908,7 +908,7 @@ var Exchange = class {
   async probe() {
     await this.#request("/health/live", { method: "GET", headers: {} });
     await this.text();
-    if (this.status >= 500 && !this.isLenient) this.endpoint.isSick = true;
+    if (this.status >= 500) this.endpoint.isSick = true;
     this.#response = void 0;
   }
   /**
@@ -984,8 +984,12 @@ var Exchange = class {
     if (this.isClosed) return new ConnectionError("the request was aborted");
     const cause = error?.cause ?? error;
     if (isConnectFailure(cause)) this.isSent = false;
-    if (this.isLenient && !isConnectFailure(cause)) this.endpoint.silentSince = void 0;
-    else this.endpoint.isUnresponsive = true;
+    if (this.isLenient && !isConnectFailure(cause)) {
+      this.endpoint.silentSince = void 0;
+      this.endpoint.avoid();
+    } else {
+      this.endpoint.isUnresponsive = true;
+    }
     const detail = cause?.message?.trim() || cause?.code;
     return new ConnectionError(`${this.isSent ? "no response" : "no connection"} (${detail})`);
   }
@@ -1899,6 +1903,7 @@ var Attempt = class {
       const hasEnded = await wait(ended, timeout, { ref: false });
       this.#cluster.abandonedAttempts--;
       if (!hasEnded && exchange.status === 0) this.endpoint.avoid();
+      if (exchange.status >= 500) this.endpoint.isSick = true;
     }
     exchange.close();
   }

@@ -133,6 +133,8 @@ export class Attempt {
       this.#cluster.abandonedAttempts--;
       // A node can pass probes while its calls hang.
       if (!hasEnded && exchange.status === 0) this.endpoint.avoid();
+      // A proxy's 504 is no sign of life, although it has ended the silence.
+      if (exchange.status >= 500) this.endpoint.isSick = true;
     }
     exchange.close();
   }

@@ -12,8 +12,8 @@ export class Exchange {
   isSent = false;
   isClosed = false;
   /**
-   * Whether a hang-up or a 5xx is not held against the endpoint. That suits a probe that no call
-   * waits for: a proxy that passes all calls may still refuse probes.
+   * Whether a hang-up only makes calls avoid the endpoint. That suits a probe that no call waits
+   * for: behind a proxy that drops probes, an unresponsive endpoint never recovers.
    */
   isLenient = false;
   activeAt = now();
@@ -69,7 +69,7 @@ export class Exchange {
   async probe() {
     await this.#request('/health/live', { method: 'GET', headers: {} });
     await this.text();
-    if (this.status >= 500 && !this.isLenient) this.endpoint.isSick = true;
+    if (this.status >= 500) this.endpoint.isSick = true;
     this.#response = undefined;
   }
 
@@ -158,8 +158,12 @@ export class Exchange {
     const cause = error?.cause ?? error;
     // A browser never tells why a request failed, so there every request counts as sent.
     if (isConnectFailure(cause)) this.isSent = false;
-    if (this.isLenient && !isConnectFailure(cause)) this.endpoint.silentSince = undefined;
-    else this.endpoint.isUnresponsive = true;
+    if (this.isLenient && !isConnectFailure(cause)) {
+      this.endpoint.silentSince = undefined;
+      this.endpoint.avoid();
+    } else {
+      this.endpoint.isUnresponsive = true;
+    }
     const detail = cause?.message?.trim() || cause?.code;
     return new ConnectionError(`${this.isSent ? 'no response' : 'no connection'} (${detail})`);
   }

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { inspect } from 'node:util';
 import { ConditionFailedError, Operation, RejectedError, UnavailableError, UnknownOutcomeError } from 'kvorum';
+import { Attempt } from '../src/attempt.js';
 import { Endpoint } from '../src/endpoints.js';
 import { Exchange } from '../src/exchange.js';
 import { parse, stringify } from '../src/json.js';
@@ -167,24 +168,35 @@ for (const fault of /** @type {const} */ (['frozen', 'sick'])) {
   });
 }
 
-for (const refusal of ['drop', 503]) {
-  test(`a proxy may refuse the probe after an aborted call, by ${refusal}`, async (t) => {
-    const abort = new AbortController();
-    const [one, two] = [await mock(t, 'ok', () => (abort.abort(), 'hang'), 'ok'), await mock(t)];
-    const [kv, advance] = [connect(t, [one, two]), stopClock(t)];
-    const probe = t.mock.method(Exchange.prototype, 'probe');
-    t.mock.getter(Endpoint.prototype, 'latencyLimit', () => LONG);
-    one.probeStep = refusal;
-    await kv.get('k');
-    await assert.rejects(kv.get('k', { signal: abort.signal }), { name: 'AbortError' });
-    // Long enough for a probe, but not for the aborted call to be overdue.
-    advance(LONG / 2);
-    await until(() => probe.mock.callCount());
-    await Promise.allSettled([probe.mock.calls[0].result]);
-    await kv.get('k');
-    assert.deepEqual([one.items.length, two.items.length], [3, 0]);
-  });
-}
+test('a proxy may hang up on the probe after an aborted call', async (t) => {
+  const abort = new AbortController();
+  const node = await mock(t, 'ok', () => (abort.abort(), 'hang'), 'ok');
+  const [kv, advance] = [connect(t, [node]), stopClock(t)];
+  const probe = t.mock.method(Exchange.prototype, 'probe');
+  t.mock.getter(Endpoint.prototype, 'latencyLimit', () => LONG);
+  node.probeStep = 'drop';
+  await kv.get('k');
+  await assert.rejects(kv.get('k', { signal: abort.signal }), { name: 'AbortError' });
+  advance(LONG / 2);
+  await until(() => probe.mock.callCount());
+  await Promise.allSettled([probe.mock.calls[0].result]);
+  assert.equal(await kv.get('k'), 1);
+});
+
+test('calls leave a node whose proxy answers an aborted call with 504', async (t) => {
+  const abort = new AbortController();
+  const abandon = t.mock.method(Attempt.prototype, 'abandon');
+  const timeOut = () => (abort.abort(), until(() => abandon.mock.callCount()).then(() => 504));
+  const [one, two] = [await mock(t, timeOut, 'ok'), await mock(t)];
+  const kv = connect(t, [one, two]);
+  t.mock.getter(Endpoint.prototype, 'latencyLimit', () => LONG);
+  one.probeStep = 'hang';
+  await assert.rejects(kv.get('k', { signal: abort.signal }), { name: 'AbortError' });
+  await until(() => abandon.mock.callCount());
+  await abandon.mock.calls[0].result;
+  await kv.get('k');
+  assert.deepEqual([one.items.length, two.items.length], [1, 1]);
+});
 
 test('no write is sent to a frozen node', async (t) => {
   const node = await mock(t);

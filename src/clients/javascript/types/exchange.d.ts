@@ -14,8 +14,8 @@ export class Exchange {
     isSent: boolean;
     isClosed: boolean;
     /**
-     * Whether a hang-up or a 5xx is not held against the endpoint. That suits a probe that no call
-     * waits for: a proxy that passes all calls may still refuse probes.
+     * Whether a hang-up only makes calls avoid the endpoint. That suits a probe that no call waits
+     * for: behind a proxy that drops probes, an unresponsive endpoint never recovers.
      */
     isLenient: boolean;
     activeAt: number;

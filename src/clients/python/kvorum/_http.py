@@ -58,8 +58,8 @@ class Exchange:
 
         # Whether it is waiting for the addresses of its host.
         self.is_resolving = False
-        # Whether a hang-up or a 5xx is not held against the endpoint. That suits a probe that no
-        # call waits for: a proxy that passes all calls may still refuse probes.
+        # Whether a hang-up only makes calls avoid the endpoint. That suits a probe that no call
+        # waits for: behind a proxy that drops probes, an unresponsive endpoint never recovers.
         self.is_lenient = False
         self.is_sent = False
         self.sent_at = 0.0
@@ -137,7 +137,9 @@ class Exchange:
         """Ends the exchange through the fault of the endpoint."""
         self.keeps_alive = False
         if not self.has_ended:
-            if not (self.is_lenient and self.is_sent):
+            if self.is_lenient and self.is_sent:
+                self.endpoint.avoid()
+            else:
                 self.endpoint.is_unresponsive = True
             summary = "no response" if self.is_sent else "no connection"
             self.error = f"{summary} ({str(cause) or type(cause).__name__})"

@@ -98,7 +98,7 @@ class Transport:
     def _read_probe_head(self, probe: Exchange) -> None:
         self.read_head(probe)
         # Any other response will do, because not every proxy forwards probes.
-        if probe.status >= 500 and not probe.is_lenient:
+        if probe.status >= 500:
             probe.endpoint.is_sick = True
 
     def probe_unhealthy(self) -> None:
@@ -141,6 +141,9 @@ class Transport:
 
         def keeps_waiting() -> bool:
             exchange.body.clear()
+            # A proxy's 504 is no sign of life, although it has ended the silence.
+            if exchange.status >= 500:
+                endpoint.is_sick = True
             if exchange.has_ended or self.is_stopped or now() >= deadline:
                 self._abandoned.discard(exchange)
                 return False

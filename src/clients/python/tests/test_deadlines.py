@@ -108,22 +108,19 @@ def test_an_upload_or_a_write_without_an_id_ends_with_its_call(
     assert one.items[-1]["value"] == "later"
 
 
-@pytest.mark.parametrize("refusal", ["503", "close", "reset"])
-def test_a_proxy_may_refuse_the_probe_after_a_cancelled_upload(
-    mock: Mock, monkeypatch: pytest.MonkeyPatch, refusal: str
+@pytest.mark.parametrize("resets", [True, False])
+def test_a_proxy_may_hang_up_on_the_probe_after_a_cancelled_upload(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch, resets: bool
 ) -> None:
     def accept(connection: socket.socket, _: object) -> bool:
         accepted.append(connection)
         return True
 
-    def refuse(handler: Any) -> None:
-        # A later response would clear whatever the refusal did to the node's health.
+    def hang_up(handler: Any) -> None:
+        # A later response would clear whatever the hang-up did to the node's health.
         was_read.wait(LONG)
-        if refusal == "503":
-            handler.answer(503, b"<html>")
-            return
         handler.close_connection = True
-        if refusal == "reset":
+        if resets:
             handler.connection.setsockopt(
                 socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0)
             )
@@ -136,10 +133,10 @@ def test_a_proxy_may_refuse_the_probe_after_a_cancelled_upload(
             probed.set()
 
     async def main() -> None:
-        async with AsyncKvorum(one.url, two.url, timeout=10 * LONG) as kv:
+        async with AsyncKvorum(node.url, timeout=10 * LONG) as kv:
             await kv.get("k")
             put = asyncio.ensure_future(kv.put("k", "x" * 100_000))
-            await asyncio.to_thread(until, lambda: len(one.items) == 2)
+            await asyncio.to_thread(until, lambda: len(node.items) == 2)
             put.cancel()
             await asyncio.to_thread(select.select, accepted, [], [], LONG)
             await kv.get("k")
@@ -149,14 +146,14 @@ def test_a_proxy_may_refuse_the_probe_after_a_cancelled_upload(
 
     accepted: list[socket.socket] = []
     close, probed, was_read = Exchange.close, threading.Event(), threading.Event()
-    one, two = mock(), mock()
-    one.script = ["ok", one.hang, "ok"]
+    node = mock()
+    node.script = ["ok", node.hang, "ok"]
     monkeypatch.setattr("kvorum._endpoints._MIN_RESPONSE_TIME", LONG)
-    monkeypatch.setattr(one, "verify_request", accept)
-    monkeypatch.setattr(one.RequestHandlerClass, "do_GET", refuse)
+    monkeypatch.setattr(node, "verify_request", accept)
+    monkeypatch.setattr(node.RequestHandlerClass, "do_GET", hang_up)
     monkeypatch.setattr(Exchange, "close", record_close)
     asyncio.run(main())
-    assert one.items[-1]["value"] == "later" and not two.items
+    assert node.items[-1]["value"] == "later"
 
 
 @pytest.mark.parametrize("is_connecting", [True, False])
@@ -192,6 +189,36 @@ def test_a_proxy_may_hang_up_on_the_probe_after_a_cancelled_read(
     monkeypatch.setattr(Exchange, "fail", record_fail)
     monkeypatch.setattr(Attempt, "start", cancel_on_start)
     asyncio.run(main())
+
+
+def test_calls_leave_a_node_whose_proxy_answers_a_cancelled_call_with_504(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def record_abandon(attempt: Attempt) -> None:
+        abandon(attempt)
+        abandoned.set()
+
+    def record_close(exchange: Exchange) -> None:
+        close(exchange)
+        closed.set()
+
+    async def main() -> None:
+        async with AsyncKvorum(one.url, two.url, timeout=LONG) as kv:
+            read = asyncio.ensure_future(kv.get("k"))
+            await asyncio.to_thread(until, lambda: one.items)
+            read.cancel()
+            assert await asyncio.to_thread(closed.wait, LONG)
+            await kv.get("k")
+
+    abandon, close = Attempt.abandon, Exchange.close
+    abandoned, closed = threading.Event(), threading.Event()
+    one, two = mock(lambda: abandoned.wait(LONG) and 504, "ok"), mock()
+    monkeypatch.setattr("kvorum._endpoints._MIN_RESPONSE_TIME", LONG)
+    monkeypatch.setattr(one.RequestHandlerClass, "do_GET", lambda _: one.hang())
+    monkeypatch.setattr(Attempt, "abandon", record_abandon)
+    monkeypatch.setattr(Exchange, "close", record_close)
+    asyncio.run(main())
+    assert (len(one.items), len(two.items)) == (1, 1)
 
 
 @pytest.mark.parametrize("timeout", [3600, 1e18, math.inf, timedelta.max])
