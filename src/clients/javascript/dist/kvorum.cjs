@@ -1903,7 +1903,8 @@ var Attempt = class {
       const hasEnded = await wait(ended, timeout, { ref: false });
       this.#cluster.abandonedAttempts--;
       if (!hasEnded && exchange.status === 0) this.endpoint.avoid();
-      if (exchange.status >= 500) this.endpoint.isSick = true;
+      const isFromNode = exchange.contentType.startsWith("application/problem+json");
+      if (exchange.status >= 500 && !isFromNode) this.endpoint.isSick = true;
     }
     exchange.close();
   }

@@ -134,7 +134,8 @@ export class Attempt {
       // A node can pass probes while its calls hang.
       if (!hasEnded && exchange.status === 0) this.endpoint.avoid();
       // A proxy's 504 is no sign of life, although it has ended the silence.
-      if (exchange.status >= 500) this.endpoint.isSick = true;
+      const isFromNode = exchange.contentType.startsWith('application/problem+json');
+      if (exchange.status >= 500 && !isFromNode) this.endpoint.isSick = true;
     }
     exchange.close();
   }

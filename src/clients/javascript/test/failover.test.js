@@ -183,20 +183,22 @@ test('a proxy may hang up on the probe after an aborted call', async (t) => {
   assert.equal(await kv.get('k'), 1);
 });
 
-test('calls leave a node whose proxy answers an aborted call with 504', async (t) => {
-  const abort = new AbortController();
-  const abandon = t.mock.method(Attempt.prototype, 'abandon');
-  const timeOut = () => (abort.abort(), until(() => abandon.mock.callCount()).then(() => 504));
-  const [one, two] = [await mock(t, timeOut, 'ok'), await mock(t)];
-  const kv = connect(t, [one, two]);
-  t.mock.getter(Endpoint.prototype, 'latencyLimit', () => LONG);
-  one.probeStep = 'hang';
-  await assert.rejects(kv.get('k', { signal: abort.signal }), { name: 'AbortError' });
-  await until(() => abandon.mock.callCount());
-  await abandon.mock.calls[0].result;
-  await kv.get('k');
-  assert.deepEqual([one.items.length, two.items.length], [1, 1]);
-});
+for (const [step, calls] of [[504, [1, 1]], ['overloaded', [2, 0]]]) {
+  test(`a late 5xx makes calls leave a node only if it is from a proxy: ${step}`, async (t) => {
+    const abort = new AbortController();
+    const abandon = t.mock.method(Attempt.prototype, 'abandon');
+    const timeOut = () => (abort.abort(), until(() => abandon.mock.callCount()).then(() => step));
+    const [one, two] = [await mock(t, timeOut, 'ok'), await mock(t)];
+    const kv = connect(t, [one, two]);
+    t.mock.getter(Endpoint.prototype, 'latencyLimit', () => LONG);
+    one.probeStep = 'hang';
+    await assert.rejects(kv.get('k', { signal: abort.signal }), { name: 'AbortError' });
+    await until(() => abandon.mock.callCount());
+    await abandon.mock.calls[0].result;
+    await kv.get('k');
+    assert.deepEqual([one.items.length, two.items.length], calls);
+  });
+}
 
 test('no write is sent to a frozen node', async (t) => {
   const node = await mock(t);

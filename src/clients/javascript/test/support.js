@@ -12,8 +12,8 @@ import { Kvorum, Operation } from 'kvorum';
 /** @import { TestContext } from 'node:test' */
 /** @typedef {Record<string, any>} Json */
 /**
- * A node's result for all items, or an array of one for each; a proxy's status; 'ok', 'drop', 'cut' or 'hang'; or a function of the items
- * that yields one of these.
+ * A node's result for all items, or an array of one for each; a proxy's status; 'ok', 'drop', 'cut', 'hang' or 'overloaded'; or a
+ * function of the items that yields one of these.
  * @typedef {Json | number | string | ((items: Json[]) => any)} Step
  */
 
@@ -132,6 +132,9 @@ export class MockNode {
     if (!items.length) step = this.probeStep;
     if (typeof step === 'function') step = await step(items);
     if (typeof step === 'number') return response.writeHead(step).end('{"code":"not_found","status":404}');
+    if (step === 'overloaded') {
+      return response.writeHead(503, { 'Content-Type': 'application/problem+json' }).end(JSON.stringify(problem(503, step)));
+    }
     if (step === 'drop') return response.destroy();
     if (step === 'hang') return;
     if (this.hasIds) response.setHeader('X-Kvorum-Time', this.millis());

@@ -142,7 +142,8 @@ class Transport:
         def keeps_waiting() -> bool:
             exchange.body.clear()
             # A proxy's 504 is no sign of life, although it has ended the silence.
-            if exchange.status >= 500:
+            content_type = exchange.headers.get(b"content-type", b"")
+            if exchange.status >= 500 and not content_type.startswith(b"application/problem+json"):
                 endpoint.is_sick = True
             if exchange.has_ended or self.is_stopped or now() >= deadline:
                 self._abandoned.discard(exchange)

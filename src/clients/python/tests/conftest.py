@@ -152,6 +152,8 @@ class _Handler(BaseHTTPRequestHandler):
 
     def answer(self, status: int, body: bytes, missing: int = 0) -> None:
         self.send_response(status)
+        if body.startswith(b'{"type": "urn:kvorum:problem:') and status != 200:
+            self.send_header("Content-Type", "application/problem+json")
         if status == 200 and self.server.has_ids:
             self.send_header("X-Kvorum-Time", str(self.server.millis()))
         if self.server.sick:

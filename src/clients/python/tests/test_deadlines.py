@@ -11,7 +11,7 @@ from datetime import timedelta
 from typing import Any
 
 import pytest
-from conftest import LONG, Connect, Mock, until
+from conftest import LONG, Connect, Mock, problem, until
 
 from kvorum import AsyncKvorum, KvorumError
 from kvorum._attempt import Attempt
@@ -191,8 +191,11 @@ def test_a_proxy_may_hang_up_on_the_probe_after_a_cancelled_read(
     asyncio.run(main())
 
 
-def test_calls_leave_a_node_whose_proxy_answers_a_cancelled_call_with_504(
-    mock: Mock, monkeypatch: pytest.MonkeyPatch
+@pytest.mark.parametrize(
+    ("step", "calls"), [(504, (1, 1)), ((problem(503, "overloaded"),), (2, 0))]
+)
+def test_a_late_5xx_makes_calls_leave_a_node_only_if_it_is_from_a_proxy(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch, step: Any, calls: tuple[int, int]
 ) -> None:
     def record_abandon(attempt: Attempt) -> None:
         abandon(attempt)
@@ -212,13 +215,13 @@ def test_calls_leave_a_node_whose_proxy_answers_a_cancelled_call_with_504(
 
     abandon, close = Attempt.abandon, Exchange.close
     abandoned, closed = threading.Event(), threading.Event()
-    one, two = mock(lambda: abandoned.wait(LONG) and 504, "ok"), mock()
+    one, two = mock(lambda: abandoned.wait(LONG) and step, "ok"), mock()
     monkeypatch.setattr("kvorum._endpoints._MIN_RESPONSE_TIME", LONG)
     monkeypatch.setattr(one.RequestHandlerClass, "do_GET", lambda _: one.hang())
     monkeypatch.setattr(Attempt, "abandon", record_abandon)
     monkeypatch.setattr(Exchange, "close", record_close)
     asyncio.run(main())
-    assert (len(one.items), len(two.items)) == (1, 1)
+    assert (len(one.items), len(two.items)) == calls
 
 
 @pytest.mark.parametrize("timeout", [3600, 1e18, math.inf, timedelta.max])
