@@ -83,6 +83,7 @@ class MockNode(ThreadingHTTPServer):
         self.url = f"127.0.0.1:{self.server_port}"
         self.script = list(script or ["ok"])
         self.has_ids, self.sick = has_ids, False
+        self.accepted: list[Any] = []
         self.items: list[Json] = []
         self.batches: list[tuple[MockNode, list[Json]]] = []
         self.stored: dict[str, Json] = {}
@@ -131,6 +132,10 @@ class MockNode(ThreadingHTTPServer):
     def send(self, *pieces: bytes | int | None) -> None:
         for piece in pieces:
             self.stream.put(piece)
+
+    def verify_request(self, request: Any, client_address: object) -> bool:
+        self.accepted.append(request)
+        return True
 
     def handle_error(self, *_: object) -> None:
         """Clients hang up on purpose."""

@@ -58,51 +58,39 @@ def test_calls_that_are_cancelled_leave_a_silent_node(mock: Mock, answers_probes
 def test_a_late_response_returns_its_connection_to_the_pool(
     mock: Mock, connect: Connect, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    def accept(connection: object, _: object) -> bool:
-        accepted.append(connection)
-        return True
-
     def count_release(*arguments: Any) -> None:
         release(*arguments)
         released.set()
 
-    accepted: list[object] = []
     release, released, timed_out = Pool.release, threading.Event(), threading.Event()
     node = mock("ok", lambda: timed_out.wait() and "ok")
     monkeypatch.setattr("kvorum._endpoints._MIN_RESPONSE_TIME", LONG)
-    monkeypatch.setattr(node, "verify_request", accept)
     kv = connect(node.url)
     kv.get("k")
     monkeypatch.setattr(Pool, "release", count_release)
     until(lambda: pytest.raises(KvorumError, kv.get, "k", timeout=0.2) and len(node.items) > 1)
     timed_out.set()
     assert released.wait(LONG) and kv.get("k") == 1
-    assert len(accepted) < len(node.items) - 1
+    assert len(node.accepted) < len(node.items) - 1
 
 
 @pytest.mark.parametrize(("size", "has_ids"), [(100_000, True), (1, False)])
 def test_an_upload_or_a_write_without_an_id_ends_with_its_call(
     mock: Mock, monkeypatch: pytest.MonkeyPatch, size: int, has_ids: bool
 ) -> None:
-    def accept(connection: socket.socket, _: object) -> bool:
-        accepted.append(connection)
-        return True
-
     async def main() -> None:
         async with AsyncKvorum(one.url, two.url, timeout=10 * LONG) as kv:
             put = asyncio.ensure_future(kv.put("k", "x" * size))
             await asyncio.to_thread(until, lambda: one.items)
             put.cancel()
-            closed, _, _ = await asyncio.to_thread(select.select, accepted, [], [], LONG)
+            closed, _, _ = await asyncio.to_thread(select.select, one.accepted, [], [], LONG)
             assert closed
             await kv.put("j", "later")
 
-    accepted: list[socket.socket] = []
     one, two = mock(has_ids=has_ids), mock(has_ids=has_ids)
     one.script = [one.hang, "ok"]
     monkeypatch.setattr("kvorum._endpoints._MIN_RESPONSE_TIME", LONG)
     monkeypatch.setattr("kvorum._endpoints._FIRST_BACKOFF", LONG)
-    monkeypatch.setattr(one, "verify_request", accept)
     asyncio.run(main())
     # A cancellation says nothing about the node, and the other one could be frozen.
     assert one.items[-1]["value"] == "later"
@@ -112,10 +100,6 @@ def test_an_upload_or_a_write_without_an_id_ends_with_its_call(
 def test_a_proxy_may_hang_up_on_the_probe_after_a_cancelled_upload(
     mock: Mock, monkeypatch: pytest.MonkeyPatch, resets: bool
 ) -> None:
-    def accept(connection: socket.socket, _: object) -> bool:
-        accepted.append(connection)
-        return True
-
     def hang_up(handler: Any) -> None:
         # A later response would clear whatever the hang-up did to the node's health.
         was_read.wait(LONG)
@@ -138,18 +122,16 @@ def test_a_proxy_may_hang_up_on_the_probe_after_a_cancelled_upload(
             put = asyncio.ensure_future(kv.put("k", "x" * 100_000))
             await asyncio.to_thread(until, lambda: len(node.items) == 2)
             put.cancel()
-            await asyncio.to_thread(select.select, accepted, [], [], LONG)
+            await asyncio.to_thread(select.select, node.accepted, [], [], LONG)
             await kv.get("k")
             was_read.set()
             assert await asyncio.to_thread(probed.wait, LONG)
             await kv.put("j", "later")
 
-    accepted: list[socket.socket] = []
     close, probed, was_read = Exchange.close, threading.Event(), threading.Event()
     node = mock()
     node.script = ["ok", node.hang, "ok"]
     monkeypatch.setattr("kvorum._endpoints._MIN_RESPONSE_TIME", LONG)
-    monkeypatch.setattr(node, "verify_request", accept)
     monkeypatch.setattr(node.RequestHandlerClass, "do_GET", hang_up)
     monkeypatch.setattr(Exchange, "close", record_close)
     asyncio.run(main())
