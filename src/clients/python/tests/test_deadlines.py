@@ -154,6 +154,12 @@ def test_a_proxy_may_hang_up_on_the_probe_after_a_cancelled_read(
         if is_connecting and reads:
             reads.pop().cancel()
 
+    def age_on_abandon(attempt: Attempt) -> None:
+        # The silence calls for a probe only now, when no call waits for it any more.
+        if not is_connecting:
+            attempt.exchange.active_at -= LONG / 2
+        abandon(attempt)
+
     async def main() -> None:
         async with AsyncKvorum(node.url, timeout=LONG) as kv:
             reads.append(asyncio.ensure_future(kv.get("k")))
@@ -164,12 +170,14 @@ def test_a_proxy_may_hang_up_on_the_probe_after_a_cancelled_read(
             assert await kv.get("k") == 1
 
     reads: list[asyncio.Future[Any]] = []
-    fail, start, probed = Exchange.fail, Attempt.start, threading.Event()
+    fail, start, abandon, probed = Exchange.fail, Attempt.start, Attempt.abandon, threading.Event()
     node = mock()
     node.script = ["ok"] if is_connecting else [node.hang, "ok"]
     monkeypatch.setattr(node.RequestHandlerClass, "do_GET", hang_up)
     monkeypatch.setattr(Exchange, "fail", record_fail)
     monkeypatch.setattr(Attempt, "start", cancel_on_start)
+    monkeypatch.setattr(Attempt, "abandon", age_on_abandon)
+    monkeypatch.setattr("kvorum._endpoints._MIN_RESPONSE_TIME", LONG)
     asyncio.run(main())
 
 
