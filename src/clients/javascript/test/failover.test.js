@@ -168,20 +168,28 @@ for (const fault of /** @type {const} */ (['frozen', 'sick'])) {
   });
 }
 
-test('a proxy may hang up on the probe after an aborted call', async (t) => {
-  const abort = new AbortController();
-  const node = await mock(t, 'ok', () => (abort.abort(), 'hang'), 'ok');
-  const [kv, advance] = [connect(t, [node]), stopClock(t)];
-  const probe = t.mock.method(Exchange.prototype, 'probe');
-  t.mock.getter(Endpoint.prototype, 'latencyLimit', () => LONG);
-  node.probeStep = 'drop';
-  await kv.get('k');
-  await assert.rejects(kv.get('k', { signal: abort.signal }), { name: 'AbortError' });
-  advance(LONG / 2);
-  await until(() => probe.mock.callCount());
-  await Promise.allSettled([probe.mock.calls[0].result]);
-  assert.equal(await kv.get('k'), 1);
-});
+for (const isBuffered of [false, true]) {
+  test(`a proxy may hang up on the probe after an aborted ${isBuffered ? 'write that is still buffered' : 'read'}`, async (t) => {
+    const abort = new AbortController();
+    const node = await mock(t, 'ok', () => (abort.abort(), 'hang'), 'ok');
+    const [kv, advance] = [connect(t, [node]), stopClock(t)];
+    const probe = t.mock.method(Exchange.prototype, 'probe');
+    t.mock.getter(Endpoint.prototype, 'latencyLimit', () => LONG);
+    t.mock.getter(Exchange.prototype, 'isBuffered', () => isBuffered);
+    node.probeStep = 'drop';
+    await kv.get('k');
+    const options = { signal: abort.signal };
+    if (isBuffered) {
+      await assert.rejects(kv.put('j', 1, options), UnknownOutcomeError);
+    } else {
+      await assert.rejects(kv.get('k', options), { name: 'AbortError' });
+      advance(LONG / 2);
+    }
+    await until(() => probe.mock.callCount());
+    await Promise.allSettled([probe.mock.calls[0].result]);
+    assert.equal(await kv.get('k'), 1);
+  });
+}
 
 for (const [step, calls] of [[504, [1, 1]], ['overloaded', [2, 0]]]) {
   test(`a late 5xx makes calls leave a node only if it is from a proxy: ${step}`, async (t) => {
