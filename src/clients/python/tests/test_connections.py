@@ -47,19 +47,13 @@ def test_only_http1_is_offered_and_the_context_keeps_its_protocols(
 def test_a_connection_that_closed_while_the_loop_stood_still_is_not_reused(
     mock: Mock, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    def accept(connection: socket.socket, _: object) -> bool:
-        accepted.append(connection)
-        return True
-
     async def main() -> None:
         async with AsyncKvorum(node.url, timeout=LONG, retry_writes=False) as kv:
             await kv.add("k")
-            accepted[0].shutdown(socket.SHUT_RDWR)
+            node.accepted[0].shutdown(socket.SHUT_RDWR)
             assert await kv.add("k") == 1
 
     node = mock()
-    accepted: list[socket.socket] = []
-    monkeypatch.setattr(node, "verify_request", accept)
     # Probes and hedges would open further connections.
     monkeypatch.setattr("kvorum._endpoints._MIN_RESPONSE_TIME", LONG)
     asyncio.run(main())
