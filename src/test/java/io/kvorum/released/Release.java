@@ -20,7 +20,8 @@ public enum Release {
     VERSION_0_6("c56ca48", "0.6.0", Level.INDEPENDENT_RANGES),
     VERSION_0_7("26fd858", "0.7.0", Level.INDEPENDENT_RANGES),
     VERSION_0_8("c0eba14", "0.8.0", Level.INDEPENDENT_RANGES),
-    VERSION_0_9("cb23314", "0.9.0", Level.UNSYNCED_PROMISES);
+    VERSION_0_9("cb23314", "0.9.0", Level.UNSYNCED_PROMISES),
+    VERSION_0_10("71b25d8", "0.10.0", Level.UNSYNCED_PROMISES);
 
     private static final String PROPERTY = "kvorum.released.jars";
 
