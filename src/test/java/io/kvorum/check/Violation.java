@@ -40,7 +40,6 @@ public final class Violation extends AssertionError {
         STARTS_AGAIN("a node whose files are whole starts again"),
         DAMAGE_IS_REPORTED("damage that is no torn tail is reported"),
         ATTRIBUTES_STAY("what a node does not know in a record it keeps and passes on"),
-        OLDER_BUILDS_UNDERSTAND("no node is sent what its build does not know"),
         CHANGES_OF_MEMBERS_STAY("a node that was let go stays away"),
         COORDINATORS_LEARN("a replica counts only once the coordinator knows its member list"),
         MOVES_END_ONCE("a move ends, and in one way for all nodes"),

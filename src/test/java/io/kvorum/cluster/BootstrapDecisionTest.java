@@ -58,7 +58,7 @@ class BootstrapDecisionTest {
     @Test
     void a_node_that_knows_of_nobody_asks_nobody_and_is_a_cluster() {
         assertThat(named(null).addresses(List.of())).isEmpty();
-        assertThat(named(null).next(List.of(), true)).isEqualTo(new Start(ALONE, ALONE));
+        assertThat(named(null).next(List.of(), true)).isEqualTo(new Start(ALONE, ALONE, 1));
         assertThat(named(ALONE).addresses(List.of())).isEmpty();
         assertThat(named(ALONE).next(List.of(), true)).isEqualTo(new Start(ALONE, ALONE));
     }
@@ -125,10 +125,10 @@ class BootstrapDecisionTest {
         List<Member> peers = List.of(NODE1, NODE2, NODE3);
         List<ProbeResult> allNew = List.of(speaking(NODE1, 5), speaking(NODE2, 5), nobody(NODE3));
         assertThat(new BootstrapDecision(SELF, INCARNATION, 5, ALL, peers, null).next(allNew, false))
-                .isEqualTo(new Start(ALL, ALL, 1));
+                .isEqualTo(new Start(ALL, ALL));
         assertThat(new BootstrapDecision(SELF, INCARNATION, 5, null, peers, null)
                         .next(List.of(member(NODE1, ALL)), false))
-                .isEqualTo(new Start(ALL, ALONE, 1));
+                .isEqualTo(new Start(ALL, ALONE));
     }
 
     @Test

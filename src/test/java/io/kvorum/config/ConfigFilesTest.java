@@ -69,10 +69,11 @@ class ConfigFilesTest {
             KvorumConfig config = load(Path.of("conf", self.id() + ".json"));
             List<Member> others = new ArrayList<>(members);
             others.remove(self);
-            assertThat(config.node()).isEqualTo(new NodeConfig(self.id(), "kv-data"));
+            assertThat(config.node()).isEqualTo(new NodeConfig(self.id(), "kv-data", null, null));
             assertThat(config.http().advertisedAddress()).isEqualTo(self.address());
-            assertThat(config.cluster()).isEqualTo(new ClusterConfig("kvorum", others, 150, null));
-            assertThat(config.quorum()).isEqualTo(new QuorumConfig(3, 2, 2, 2000, 30_000, 1000));
+            assertThat(config.cluster())
+                    .isEqualTo(new ClusterConfig("kvorum", others, 150, null, null, Founders.MAJORITY));
+            assertThat(config.quorum()).isEqualTo(new QuorumConfig(3, 2, 2, 2000, 30_000, 1000, true, true));
         }
     }
 

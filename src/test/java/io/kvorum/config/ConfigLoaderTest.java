@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -29,13 +30,15 @@ class ConfigLoaderTest {
     void nothing_said_is_a_single_durable_node_on_loopback() {
         KvorumConfig config = ConfigLoader.load(Optional.empty(), Map.of(), Map.of());
         assertThat(config).isEqualTo(KvorumConfig.defaults());
-        assertThat(config.node()).isEqualTo(new NodeConfig("node1", "data"));
-        assertThat(config.http()).isEqualTo(new HttpConfig("127.0.0.1", 8080, null, 60_000, SocketTransport.AUTO));
+        assertThat(config.node()).isEqualTo(new NodeConfig("node1", "data", null, null));
+        assertThat(config.http())
+                .isEqualTo(new HttpConfig(
+                        "127.0.0.1", 8080, null, 60_000, SocketTransport.AUTO, List.of(), List.of(), true));
         assertThat(config.cluster().name()).isEqualTo("kvorum");
         assertThat(config.cluster().peers()).isEmpty();
         assertThat(config.cluster().vnodes()).isEqualTo(150);
         assertThat(config.cluster().join()).isNull();
-        assertThat(config.quorum()).isEqualTo(new QuorumConfig(1, 1, 1, 2000, 30_000, 1000));
+        assertThat(config.quorum()).isEqualTo(new QuorumConfig(1, 1, 1, 2000, 30_000, 1000, true, true));
         assertThat(config.conflicts()).isEqualTo(ConflictPolicy.LWW);
         assertThat(config.repair()).isEqualTo(RepairMode.ASYNC);
         assertThat(config.wal()).isEqualTo(new WalConfig(FsyncPolicy.ALWAYS, 100, 67_108_864));
@@ -56,7 +59,8 @@ class ConfigLoaderTest {
                         8_388_608,
                         10_000,
                         33_554_432));
-        assertThat(config.log()).isEqualTo(new LogConfig(LogLevel.INFO, LogFormat.TEXT, RequestLog.ALL));
+        assertThat(config.log())
+                .isEqualTo(new LogConfig(LogLevel.INFO, LogFormat.TEXT, RequestLog.ALL, RequestLog.NONE, 500));
         assertThat(config.warnings()).isEmpty();
     }
 
@@ -79,7 +83,8 @@ class ConfigLoaderTest {
         assertThat(config.cluster().name()).isEqualTo("env");
         assertThat(config.http().port()).isEqualTo(2);
         assertThat(config.cluster().vnodes()).isEqualTo(3);
-        assertThat(config.log()).isEqualTo(new LogConfig(LogLevel.DEBUG, LogFormat.JSON, RequestLog.ALL));
+        assertThat(config.log())
+                .isEqualTo(new LogConfig(LogLevel.DEBUG, LogFormat.JSON, RequestLog.ALL, RequestLog.NONE, 500));
     }
 
     @Test
@@ -89,7 +94,7 @@ class ConfigLoaderTest {
                  "http": {"host": "::1", "port": 9, "advertised": "kv:99", "idleTimeoutMs": 50000,
                           "transport": "jdk", "hosts": ["a", "b.c"], "origins": ["https://a:1"], "console": false},
                  "cluster": {"name": "c", "peers": [{"id": "a", "address": "a:1"}, {"id": "b", "address": "[::2]:2"}],
-                             "vnodes": 7, "join": "b:2", "maxLevel": 1, "founders": "all"},
+                             "vnodes": 7, "join": "b:2", "maxLevel": 8, "founders": "all"},
                  "quorum": {"n": 5, "w": 4, "r": 3, "timeoutMs": 5, "maxTimeoutMs": 6, "peerTimeoutMs": 4, "retryWrites": false},
                  "conflicts": "siblings", "repair": "blocking",
                  "storage": {"engine": "disk", "cacheBytes": 20000000, "quotas": {"a:": "5%", "b/": 6}, "memoryBytes": 30000000,
@@ -212,7 +217,7 @@ class ConfigLoaderTest {
     @ParameterizedTest
     @CsvSource({"3, 2, 2, true", "3, 1, 2, false", "3, 3, 1, true", "1, 1, 1, true", "4, 2, 2, false"})
     void quorum_is_strict_when_reads_meet_writes(int n, int w, int r, boolean strict) {
-        assertThat(new QuorumConfig(n, w, r, 1, 1, 1).strict()).isEqualTo(strict);
+        assertThat(new QuorumConfig(n, w, r, 1, 1, 1, true, true).strict()).isEqualTo(strict);
     }
 
     @ParameterizedTest

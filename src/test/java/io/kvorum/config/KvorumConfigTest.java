@@ -59,7 +59,9 @@ class KvorumConfigTest {
     void overrides_replace_what_they_name_and_nothing_else() {
         KvorumConfig base = ConfigLoader.fromJson(new JsonObject("{\"cluster\": {" + PEERS + "}}"));
         KvorumConfig derived = base.with(new JsonObject("{\"http\": {\"port\": 0}, \"cluster\": {\"peers\": []}}"));
-        assertThat(derived.http()).isEqualTo(new HttpConfig("127.0.0.1", 0, null, 60_000, SocketTransport.AUTO));
+        assertThat(derived.http())
+                .isEqualTo(
+                        new HttpConfig("127.0.0.1", 0, null, 60_000, SocketTransport.AUTO, List.of(), List.of(), true));
         assertThat(derived.cluster().peers()).isEmpty();
         assertThat(derived.quorum()).isEqualTo(base.quorum());
         assertThat(base.http().port()).isEqualTo(8080);
@@ -85,10 +87,17 @@ class KvorumConfigTest {
         ConfigException failure = catchThrowableOfType(
                 ConfigException.class,
                 () -> new KvorumConfig(
-                        new NodeConfig("not an id", ""),
-                        new HttpConfig("0.0.0.0", 70_000, "nowhere", 60_000, SocketTransport.AUTO),
-                        new ClusterConfig("kvorum", List.of(new Member("a", "a:1"), new Member("a", "a:1")), 0, null),
-                        new QuorumConfig(1, 2, 1, 2000, 30_000, 1000),
+                        new NodeConfig("not an id", "", null, null),
+                        new HttpConfig(
+                                "0.0.0.0", 70_000, "nowhere", 60_000, SocketTransport.AUTO, List.of(), List.of(), true),
+                        new ClusterConfig(
+                                "kvorum",
+                                List.of(new Member("a", "a:1"), new Member("a", "a:1")),
+                                0,
+                                null,
+                                null,
+                                Founders.MAJORITY),
+                        new QuorumConfig(1, 2, 1, 2000, 30_000, 1000, true, true),
                         good.conflicts(),
                         good.repair(),
                         good.wal(),
@@ -96,7 +105,13 @@ class KvorumConfigTest {
                         good.tombstones(),
                         good.clock(),
                         good.limits(),
-                        good.log()));
+                        good.log(),
+                        good.tls(),
+                        good.access(),
+                        good.jwt(),
+                        good.storage(),
+                        good.tasks(),
+                        true));
         assertThat(failure.errors())
                 .extracting(ConfigError::path)
                 .containsExactly(
@@ -113,7 +128,7 @@ class KvorumConfigTest {
     @Test
     void peers_cannot_be_changed_from_outside() {
         List<Member> peers = new ArrayList<>();
-        ClusterConfig cluster = new ClusterConfig("kvorum", peers, 1, null);
+        ClusterConfig cluster = new ClusterConfig("kvorum", peers, 1, null, null, Founders.MAJORITY);
         peers.add(new Member("a", "a:1"));
         assertThat(cluster.peers()).isEmpty();
     }

@@ -47,7 +47,7 @@ class TypedSettingsTest {
     void comments_trailing_commas_and_values_of_other_json_types_are_read() {
         KvorumConfig config = ConfigLoader.fromJson(TYPED);
 
-        assertThat(config.node()).isEqualTo(new NodeConfig("7", "a//b#c"));
+        assertThat(config.node()).isEqualTo(new NodeConfig("7", "a//b#c", null, null));
         assertThat(config.http().port()).isEqualTo(8090);
         assertThat(config.http().console()).isFalse();
         assertThat(config.http().hosts()).containsExactly("a.example", "b.example");

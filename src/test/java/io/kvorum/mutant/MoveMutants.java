@@ -268,7 +268,7 @@ final class MoveMutants {
                             REBOOTS + "source_that_restarts_after_a_leave_and_a_change_of_address_still_delivers",
                             "a member must have left while another was dead"),
             Mutant.of("join-calls-a-move-off", "A node that asks to join during a move becomes a member at once.")
-                    .in(MOVES, "allowsAbsence() && membership.layout().isMoving()", "false")
+                    .in(MOVES, "return membership.layout().isMoving();", "return false;")
                     .caughtByTest(
                             REBOOTS + "node_that_asks_to_join_while_no_move_could_begin_waits_for_the_running_one",
                             "a member that the move needs must be down"),
@@ -287,8 +287,8 @@ final class MoveMutants {
             Mutant.of("no-sweep-during-a-move", "Expired values keep their bytes until the move ends.")
                     .in(
                             "replication/purge/Purges.java",
-                            "&& ports.clock().isConfirmed();",
-                            "&& ports.clock().isConfirmed() && !host.members().membership().layout().isMoving();")
+                            "-> ports.clock().isConfirmed();",
+                            "-> ports.clock().isConfirmed() && !host.members().membership().layout().isMoving();")
                     .caughtByTest(
                             "sim.moves.MoveExpirySchedulesTest#sessions_do_not_fill_the_memory",
                             "the move must outlast many values"));

@@ -115,13 +115,7 @@ final class PromiseMutants {
                     .caughtByTest(SCHEDULES, "a replica must change while a promise is lost"),
             Mutant.of("reported-promise-not-repaired", "Read repair skips a replica that only reports its promise.")
                     .in("replication/paxos/PaxosReadRepair.java", "isOpen ? responded", "false ? responded")
-                    .caughtByTest(SCHEDULES, "the replica with the promise must respond last"),
-            Mutant.of("unsynced-promises-below-level", "Promises are not synced although older builds may run.")
-                    .in(
-                            "node/coordinator/ClusterVoters.java",
-                            "members.levels().isReached(Level.UNSYNCED_PROMISES)",
-                            "true")
-                    .caughtByTest(SCHEDULES, "simulated builds all know the horizon"));
+                    .caughtByTest(SCHEDULES, "the replica with the promise must respond last"));
 
     private PromiseMutants() {}
 }

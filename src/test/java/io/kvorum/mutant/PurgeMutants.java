@@ -218,9 +218,9 @@ final class PurgeMutants {
                             "a node must freeze in the middle of a read"),
             Mutant.of("one-member-vouches", "A member that missed a purge lets a node serve its old files.")
                     .in(
-                            "replication/quarantine/Quarantine.java",
-                            "new CheckPolicy.EnoughVouchers(members.membership()::ring)",
-                            "new CheckPolicy.AnyVoucher()")
+                            "replication/trust/Vouchers.java",
+                            "vouched >= needed(mostMembers(topology))",
+                            "!vouchers.isEmpty()")
                     .caughtByTest(
                             DEAD + "member_that_missed_the_purge_cannot_vouch_for_old_files",
                             "only that member must respond"),
@@ -380,8 +380,8 @@ final class PurgeMutants {
                     .caughtByTest(LARGE_FILES + "check_asks_only_about_records_that_differ", ONLY_WORK),
             Mutant.of("level-of-old-files-forgotten", "After a restart, files of level 6 are checked by digests.")
                     .in(
-                            "replication/members/IncarnationMonitor.java",
-                            "withUncheckedLevel(present)",
+                            "node/migration/LevelMigration.java",
+                            "withUncheckedLevel(before.own().uses())",
                             "withUncheckedLevel(0)")
                     .caughtByTest(
                             LARGE_FILES

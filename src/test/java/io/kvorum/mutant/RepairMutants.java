@@ -117,7 +117,10 @@ final class RepairMutants {
                     .caughtByTest(
                             TRANSFERS + "saved_transfer_position_is_ignored_when_its_records_are_gone", ONLY_COST),
             Mutant.of("transfer-not-resumed", "A failed page starts the transfer again.")
-                    .in(CURSORS, "cursorOrNull.contains(SEPARATOR)", "false")
+                    .in(
+                            "replication/transfer/TransferRun.java",
+                            "pull.cursor() == null || ReplicaFailures",
+                            "true || ReplicaFailures")
                     .caughtByTest(SCHEDULES, ONLY_COST),
             Mutant.of("cursor-outlives-a-restart", "A source takes a cursor of its former incarnation.")
                     .in(CURSORS, "incarnation + SEPARATOR + ", "")

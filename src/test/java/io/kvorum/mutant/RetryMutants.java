@@ -24,7 +24,7 @@ final class RetryMutants {
                     .caughtByTest(
                             SCHEDULES + "duplicates_that_share_a_round_are_applied_once", "two attempts must arrive"),
             Mutant.of("receipts-not-carried-on", "A round without an id drops the receipts that it found.")
-                    .in("replication/paxos/Proposer.java", "if (!change.hasReceipts() &&", "if (change == null &&")
+                    .in("replication/paxos/Proposer.java", "if (!change.hasReceipts())", "if (change == null)")
                     .caughtByTest(
                             SCHEDULES + "retries_get_the_original_responses_although_the_key_has_changed_since",
                             "a lost receipt only makes the outcome unknown"),

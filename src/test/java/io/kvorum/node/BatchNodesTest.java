@@ -99,19 +99,6 @@ class BatchNodesTest extends NodesTest {
     }
 
     @Test
-    void an_option_that_not_all_members_know_fails_its_item_alone() {
-        nodes.with("cluster.maxLevel=1").start(2);
-        JsonArray items = new JsonArray()
-                .add(new JsonObject().put("key", "a").put("value", "1").put("ttl", "1h"))
-                .add(new JsonObject().put("key", "b").put("value", "1"));
-        List<JsonObject> answers = batch("node1", items);
-        assertThat(answers.get(0).getString("code")).isEqualTo("level_not_reached");
-        assertThat(answers.get(0).getString("detail")).contains("node2");
-        assertThat(answers.get(1).getInteger("status")).isEqualTo(200);
-        assertThat(held("node1", "a")).isNull();
-    }
-
-    @Test
     void keys_that_were_listed_can_be_put_as_they_are() {
         nodes.start(1);
         assertThat(batch(

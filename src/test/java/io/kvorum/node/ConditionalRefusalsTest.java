@@ -1,15 +1,9 @@
 package io.kvorum.node;
 
-import static io.kvorum.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.client.KvClient;
-import io.kvorum.recipe.KvSharedData;
 import io.kvorum.testing.Http;
-import io.kvorum.version.Level;
-import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
-import io.vertx.core.shareddata.Counter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -29,30 +23,6 @@ class ConditionalRefusalsTest extends NodesTest {
                         .getString("expires"))
                 .isNotNull()
                 .isEqualTo(first.getString("expires"));
-    }
-
-    @Test
-    void a_cluster_that_is_held_at_the_level_before_refuses() {
-        nodes.with("cluster.maxLevel=" + (Level.CONDITIONAL_WRITES.number() - 1))
-                .start(1);
-        assertRefused("level_not_reached");
-    }
-
-    @Test
-    void a_cluster_that_is_held_below_adds_refuses_them_and_its_counters_still_count() {
-        nodes.with("cluster.maxLevel=" + Level.CONDITIONAL_WRITES.number(), "quorum.timeoutMs=20000")
-                .start(1);
-        String url = kv("node1", "counter:c");
-        Http.put(url, "41");
-        assertThat(List.of(
-                        Http.patch(url + "?add=1"), Http.delete(url + "?take=true"), Http.put(url + "?ttl=keep", "0")))
-                .extracting(answer -> answer.status() + " " + answer.json().getString("code"))
-                .containsOnly("409 level_not_reached");
-
-        Vertx vertx = nodes.vertx("node1");
-        KvSharedData data = KvSharedData.create(vertx, KvClient.eventBus(vertx, "node1", PATIENCE));
-        assertThat(await(data.getCounter("c").compose(Counter::incrementAndGet)))
-                .isEqualTo(42);
     }
 
     private void assertRefused(String code) {

@@ -127,18 +127,4 @@ class DocumentNodesTest extends NodesTest {
                 .containsExactlyInAnyOrder(1, "1");
         assertThat(Http.get(kv("node1", "k?raw")).status()).isEqualTo(300);
     }
-
-    @Test
-    void a_cluster_with_a_member_that_knows_no_documents_refuses_them_and_takes_text() {
-        nodes.with("cluster.maxLevel=2").start(2);
-        for (String body : List.of("{\"value\":{\"a\":1}}", "{\"value\":null}")) {
-            Http.Response refused = Http.putJson(kv("node1", "k"), body);
-            assertThat(refused.status()).isEqualTo(409);
-            assertThat(refused.json().getString("code")).isEqualTo("level_not_reached");
-            assertThat(refused.json().getString("outcome")).isEqualTo("not_applied");
-        }
-        assertThat(held("node1", "k")).isNull();
-        assertThat(Http.put(kv("node1", "k"), "{}").status()).isEqualTo(200);
-        assertThat(Http.get(kv("node2", "k?raw")).header("Content-Type")).startsWith("text/plain");
-    }
 }

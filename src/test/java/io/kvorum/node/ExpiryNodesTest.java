@@ -168,12 +168,4 @@ class ExpiryNodesTest extends NodesTest {
         assertThat(answers.getJsonObject(2).containsKey("expires")).isFalse();
         assertThat(answers.getJsonObject(3).getString("expires")).isEqualTo(moment);
     }
-
-    @Test
-    void a_cluster_with_a_member_that_knows_no_ends_refuses_them() {
-        nodes.with("cluster.maxLevel=2").start("node1");
-        Http.Response refused = Http.put(kv("node1", "k?ttl=1h"), "v");
-        assertThat(refused.json().getString("code")).isEqualTo("level_not_reached");
-        assertThat(Http.get(kv("node1", "k")).status()).isEqualTo(404);
-    }
 }

@@ -95,7 +95,7 @@ class HealingNodesTest extends NodesTest {
     @Test
     void a_start_heals_and_tells_the_operator() throws IOException {
         Path secret = Files.writeString(directory.resolve("secret"), "0123456789abcdef".repeat(4));
-        nodes.with("access.clusterSecretFile=" + secret, "cluster.maxLevel=1").start(3);
+        nodes.with("access.clusterSecretFile=" + secret).start(3);
         assertThat(Http.put(kv("node1", "k?w=all"), "sound").status()).isEqualTo(200);
         nodes.stop("node3");
         damageSnapshot("node3");

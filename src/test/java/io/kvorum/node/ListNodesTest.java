@@ -143,10 +143,9 @@ class ListNodesTest extends NodesTest {
                 .containsExactly("a/c/d/");
     }
 
-    /** Members at level 3 are asked only what the first release with lists understands. */
     @Test
     void a_list_begins_at_a_key_whatever_lies_just_before_it() {
-        nodes.with("cluster.maxLevel=3").start(2);
+        nodes.start(2);
         String highest = "a" + Character.toString(Character.MAX_CODE_POINT);
         for (String key : List.of("a", highest + "1", highest + "2", "b", "c", "d")) {
             assertThat(Http.put(kv("node1", NodeApi.encode(key)), "v").status()).isEqualTo(200);
@@ -169,20 +168,5 @@ class ListNodesTest extends NodesTest {
             assertThat(page.entries()).map(entry -> entry.key() + entry.text()).containsExactly("bv", "cv");
             Futures.await(client.close());
         }
-    }
-
-    @Test
-    void a_delimiter_is_refused_until_all_members_know_it() {
-        nodes.with("cluster.maxLevel=4").start(1);
-        assertThat(list("node1", "").status()).isEqualTo(200);
-        assertThat(list("node1", "delimiter=/").json().getString("code")).isEqualTo("level_not_reached");
-    }
-
-    @Test
-    void a_list_is_refused_until_all_members_know_lists() {
-        nodes.with("cluster.maxLevel=2").start(1);
-        Http.Response refused = list("node1", "");
-        assertThat(refused.status()).isEqualTo(409);
-        assertThat(refused.json().getString("code")).isEqualTo("level_not_reached");
     }
 }

@@ -111,16 +111,4 @@ class WatchRoutesNodesTest {
             awaitFollowers(nodes, "node1", 0);
         }
     }
-
-    @Test
-    void both_are_refused_while_the_cluster_is_upgraded() {
-        try (TestNodes nodes = new TestNodes(directory).withLongTimeouts().with("cluster.maxLevel=4")) {
-            nodes.start(1);
-            for (String target : List.of(WATCH, "/kv/app/a?wait=1s")) {
-                JsonObject problem = RawHttp.send(nodes.node("node1").port(), "GET", target, null)
-                        .json();
-                assertThat(problem.getString("code")).as(target).isEqualTo("level_not_reached");
-            }
-        }
-    }
 }

@@ -39,7 +39,10 @@ class Level4FormsTest {
     private static final RequestRules RULES = ConfiguredRules.of(KvorumConfig.defaults());
 
     private static Stream<Arguments> forms() {
-        return Forms.of(RELEASE);
+        // No node borrows a turn any more.
+        return Forms.of(RELEASE)
+                .map(form ->
+                        Arguments.of(form.get()[0], form.get()[1].toString().replace("\"turn\":\"borrow\",", "")));
     }
 
     @ParameterizedTest(name = "{0}")

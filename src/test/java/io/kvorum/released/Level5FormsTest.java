@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.ConfiguredRules;
 import io.kvorum.bus.CoordinatorMessages.AskJournal;
-import io.kvorum.bus.CoordinatorMessages.BorrowTurn;
 import io.kvorum.bus.CoordinatorMessages.GetHints;
 import io.kvorum.bus.CoordinatorMessages.RepairKey;
-import io.kvorum.bus.CoordinatorMessages.UsesTurn;
 import io.kvorum.cluster.Applicant;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.SpokenLevels;
@@ -50,7 +48,8 @@ class Level5FormsTest {
     private static final long NOW_MILLIS = 1_795_387_444_489L;
 
     private static Stream<Arguments> forms() {
-        return Forms.of(RELEASE);
+        // No node sends the calls about borrowed turns any more.
+        return Forms.of(RELEASE).filter(form -> !form.get()[0].toString().matches("(borrow|uses) turn:.*"));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -82,8 +81,6 @@ class Level5FormsTest {
                         .toString();
             case "watch id" -> first + "\n" + described(WatchId.decode(first, new KeyFilter("app/", false)));
             case "repair" -> exchange(PeerCalls.REPAIR, RepairKey.class, RepairKey::key, lines);
-            case "borrow turn" -> exchange(PeerCalls.BORROW_TURN, BorrowTurn.class, BorrowTurn::key, lines);
-            case "uses turn" -> exchange(PeerCalls.USES_TURN, UsesTurn.class, UsesTurn::key, lines);
             case "hints" -> exchange(PeerCalls.HINTS, GetHints.class, GetHints::key, lines);
             case "subscribe" -> exchange(WatchCalls.SUBSCRIBE, AskJournal.class, AskJournal::request, lines);
             case "poll" -> exchange(WatchCalls.POLL, AskJournal.class, AskJournal::request, lines);

@@ -9,7 +9,6 @@ import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
 import io.kvorum.protocol.PeerCall;
 import io.kvorum.protocol.PeerCallHandler.ViaBus;
-import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.StatusCodec;
 import io.kvorum.replication.paxos.voters.VoterCodec;
 import io.kvorum.storage.metadata.PurgeFiles;
@@ -110,16 +109,6 @@ class Level6FormsTest {
                 {"state":"up","epoch":4,"sickness":"disk-hung"}""");
         JsonObject again = new JsonObject(text(StatusCodec.encode(StatusCodec.decode(status.toBuffer()))));
         assertThat(again.getMap()).containsAllEntriesOf(status.getMap());
-    }
-
-    /** So may this one, which changes its checksum. */
-    @Test
-    void the_purge_status_keeps_its_route_and_its_members() throws MalformedRecordException {
-        JsonObject status = new JsonObject(Forms.read(RELEASE + "/purge-status.json"));
-        JsonObject again = answeredAgain(PeerCalls.PURGE_STATUS, status.toBuffer());
-        status.remove("checksum");
-        assertThat(again.getMap()).containsAllEntriesOf(status.getMap());
-        assertThat(PeerCalls.PURGE_STATUS.route().path()).isEqualTo("/internal/horizon");
     }
 
     static <A> JsonObject answeredAgain(PeerCall<?, A> call, Buffer answer) throws MalformedRecordException {

@@ -93,7 +93,10 @@ class Level7FormsTest {
         JsonObject status = new JsonObject(Forms.read(RELEASE + "/purge-status.json"));
         JsonObject again = Level6FormsTest.answeredAgain(PeerCalls.PURGE_STATUS, status.toBuffer());
         status.remove("checksum");
+        // Only 0.5.0 read this field.
+        status.remove("receiving");
         assertThat(again.getMap()).containsAllEntriesOf(status.getMap());
+        assertThat(PeerCalls.PURGE_STATUS.route().path()).isEqualTo("/internal/horizon");
     }
 
     @ParameterizedTest

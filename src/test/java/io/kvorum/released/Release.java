@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.kvorum.version.Build;
-import io.kvorum.version.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,16 +11,19 @@ import java.util.stream.Stream;
 
 /** The released builds. Today's source cannot make their jars, so whoever runs the tests says where these are. */
 public enum Release {
-    VERSION_0_1("91de7ba", "0.1.0", Level.RELEASED),
-    VERSION_0_2("4588799", "0.2.0", Level.CONDITIONAL_WRITES),
-    VERSION_0_3("950d0d0", "0.3.0", Level.PROMISE_FLOOR),
-    VERSION_0_4("69a770a", "0.4.0", Level.PROMISE_FLOOR),
-    VERSION_0_5("dd0e708", "0.5.0", Level.RETRYABLE_WRITES),
-    VERSION_0_6("c56ca48", "0.6.0", Level.INDEPENDENT_RANGES),
-    VERSION_0_7("26fd858", "0.7.0", Level.INDEPENDENT_RANGES),
-    VERSION_0_8("c0eba14", "0.8.0", Level.INDEPENDENT_RANGES),
-    VERSION_0_9("cb23314", "0.9.0", Level.UNSYNCED_PROMISES),
-    VERSION_0_10("71b25d8", "0.10.0", Level.UNSYNCED_PROMISES);
+    VERSION_0_1("91de7ba", "0.1.0", 1),
+    VERSION_0_2("4588799", "0.2.0", 4),
+    VERSION_0_3("950d0d0", "0.3.0", 5),
+    VERSION_0_4("69a770a", "0.4.0", 5),
+    VERSION_0_5("dd0e708", "0.5.0", 6),
+    VERSION_0_6("c56ca48", "0.6.0", 7),
+    VERSION_0_7("26fd858", "0.7.0", 7),
+    VERSION_0_8("c0eba14", "0.8.0", 7),
+    VERSION_0_9("cb23314", "0.9.0", 8),
+    VERSION_0_10("71b25d8", "0.10.0", 8);
+
+    /** The only release that runs beside this build. Of the others, only the stored files matter. */
+    public static final Release LAST = values()[values().length - 1];
 
     private static final String PROPERTY = "kvorum.released.jars";
 
@@ -34,9 +36,9 @@ public enum Release {
 
     private final String commit;
     private final String version;
-    private final Level level;
+    private final int level;
 
-    Release(String commit, String version, Level level) {
+    Release(String commit, String version, int level) {
         this.commit = commit;
         this.version = version;
         this.level = level;
@@ -82,26 +84,26 @@ public enum Release {
 
     /** The highest that it knows. */
     public int level() {
-        return level.number();
+        return level;
     }
 
     public boolean knowsConditions() {
-        return level() >= Level.CONDITIONAL_WRITES.number();
+        return level() >= 4;
     }
 
     /** Level 5 brought moves, the promise floor, watches, directories, add and take. */
     boolean knowsLevel5() {
-        return level() >= Level.PROMISE_FLOOR.number();
+        return level() >= 5;
     }
 
     /** Level 6 brought writes with ids, the purge horizon, and incarnations that advance while a node runs. */
     boolean knowsLevel6() {
-        return level() >= Level.RETRYABLE_WRITES.number();
+        return level() >= 6;
     }
 
     /** Level 7 brought scheduled backups that name the version of each key, and may be compressed. */
     public boolean knowsLevel7() {
-        return level() >= Level.INDEPENDENT_RANGES.number();
+        return level() >= 7;
     }
 
     boolean hasDiskEngine() {

@@ -3,7 +3,6 @@ package io.kvorum.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.request.RequestField.Place;
-import io.kvorum.version.Level;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
@@ -53,13 +52,5 @@ class RequestFieldsTest {
                 .isNotEqualTo(options.with(RequestFields.TIMEOUT, 7L))
                 .isNotEqualTo(RequestOptions.NONE.with(RequestFields.WAIT, 5L))
                 .isNotEqualTo(options.with(RequestFields.WAIT, 5L));
-    }
-
-    @Test
-    void a_request_needs_the_level_of_its_youngest_option() {
-        RequestOptions released = RequestOptions.NONE.with(RequestFields.RETURN_BODY, true);
-
-        assertThat(released.requiredLevel()).isEqualTo(Level.RELEASED);
-        assertThat(YoungOption.said().and(released).requiredLevel()).isEqualTo(Level.ATTRIBUTES);
     }
 }

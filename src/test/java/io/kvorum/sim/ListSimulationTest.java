@@ -11,12 +11,7 @@ class ListSimulationTest {
     @Tag("seeds")
     void lists_show_each_key_once_and_none_that_was_deleted() {
         new SeedTest("list", ListSimulationTest.class, 3, Simulation::runListing)
-                .run(
-                        "page listed",
-                        "list ended",
-                        "prefix listed",
-                        "emptied prefix left out",
-                        "client heard level_not_reached");
+                .run("page listed", "list ended", "prefix listed", "emptied prefix left out");
     }
 
     @Tag("long")

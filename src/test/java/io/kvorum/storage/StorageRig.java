@@ -19,6 +19,7 @@ import io.kvorum.version.Attributes;
 import io.kvorum.version.Build;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.ContextToken;
+import io.kvorum.version.Level;
 import io.kvorum.version.Record;
 import io.kvorum.version.Value;
 import io.kvorum.version.Window;
@@ -303,8 +304,9 @@ public final class StorageRig implements StorageListener {
     /** Raises the directory to the next level, and runs all due work. */
     public Future<Void> raiseLevel() {
         Promise<Void> raised = Promise.promise();
-        int to = Math.min(
-                engine.metadata().level() + 1, settings.build().highest().number());
+        int to = engine.metadata().level() < Level.OLDEST.number()
+                ? Level.OLDEST.number()
+                : settings.build().highest().number();
         engine.metadata().raise(to, failure -> raised.handle(outcomeOf(failure)));
         raised.future().onSuccess(unused -> journal.raised(to));
         runUntilIdle();

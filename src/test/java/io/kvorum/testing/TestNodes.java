@@ -96,7 +96,7 @@ public final class TestNodes implements AutoCloseable {
         }
         starting.forEach(Futures::await);
         awaitConnected();
-        if (count > 1 && !sharedSettings.contains("cluster.maxLevel=1")) {
+        if (count > 1) {
             awaitWithScaledTimeout().until(this::isTopologyStable);
         }
     }

@@ -89,10 +89,4 @@ class AttributesTest {
         assertThat(one.merge(other)).isEqualTo(both);
         assertThat(other.merge(one)).isEqualTo(both);
     }
-
-    @Test
-    void any_attribute_needs_a_cluster_that_has_reached_their_level() {
-        assertThat(Attributes.NONE.level()).isEqualTo(Level.RELEASED);
-        assertThat(Attributes.of(Map.of("unheardOf", "1")).level()).isEqualTo(Level.ATTRIBUTES);
-    }
 }

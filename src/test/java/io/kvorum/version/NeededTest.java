@@ -66,7 +66,7 @@ class NeededTest {
 
         assertThat(delete(lasting, 2_000)).satisfies(deleted -> {
             assertThat(deleted.neededUntilMillis()).isEqualTo(Expiry.NEVER_MILLIS);
-            assertThat(deleted.level()).isEqualTo(Level.RELEASED);
+            assertThat(deleted.attributes()).isEqualTo(Attributes.NONE);
         });
         assertThat(delete(Versioned.empty(), 2_000).neededUntilMillis()).isEqualTo(Expiry.NEVER_MILLIS);
     }

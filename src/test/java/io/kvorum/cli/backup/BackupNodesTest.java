@@ -145,23 +145,4 @@ class BackupNodesTest extends CliTest {
         kvorum(nodes, "backup", restored.toString(), "--compress").succeeded();
         assertThat(values(restored)).isEqualTo(expected);
     }
-
-    @Test
-    void below_level_7_every_backup_is_full_and_in_the_released_format() throws IOException {
-        try (TestNodes nodes = new TestNodes(data)) {
-            nodes.with("cluster.maxLevel=6").start(3);
-            load(nodes, 3);
-            kvorum(nodes, "backup", "--dir", directory.toString()).succeeded();
-
-            assertThat(kvorum(nodes, "backup", "--dir", directory.toString()).err())
-                    .contains("taking a full backup", "level 7");
-            for (Backup backup : BackupDirectory.of(directory.toString()).list()) {
-                assertThat(backup.file())
-                        .content()
-                        .startsWith("{\"kvorumBackup\":1,")
-                        .contains("\"sha256\"");
-                assertThat(values(backup.file())).isEqualTo(expected);
-            }
-        }
-    }
 }

@@ -29,6 +29,7 @@ import io.kvorum.protocol.DigestsCodec;
 import io.kvorum.protocol.FetchCodec;
 import io.kvorum.protocol.FetchCodec.FetchItem;
 import io.kvorum.protocol.ForwardCodec;
+import io.kvorum.protocol.PingCodec;
 import io.kvorum.protocol.PurgeCodec;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.replication.purge.PurgeRequest;
@@ -580,23 +581,31 @@ class InternalRoutesTest {
 
     @Test
     void a_node_that_would_not_understand_the_answer_is_told_what_to_install() {
-        api.levels = Levels.of("node1", new SpokenLevels(2, 2, 2, 2));
-        RawHttp.Response released = api.send("GET", "/internal/topology", CLUSTER, "kvorum", "X-Kvorum-Node", "node4");
+        api.levels = Levels.of("node1", new SpokenLevels(9, 9, 9, 9));
+        RawHttp.Response released = api.send(
+                "GET",
+                "/internal/topology",
+                CLUSTER,
+                "kvorum",
+                "X-Kvorum-Node",
+                "node4",
+                "X-Kvorum-Level",
+                "build=8,speaks=8,requires=8,uses=8");
         assertProblem(released, 403, "foreign_cluster");
         assertThat(released.json().getString("detail"))
                 .isEqualTo(
-                        "This cluster requires protocol level 2, but node4 supports only level 1. Upgrade node4 to version "
+                        "This cluster requires protocol level 9, but node4 supports only level 8. Upgrade node4 to version "
                                 + BuildVersion.read() + " or later");
 
-        String[] held = {"X-Kvorum-Node", "node4", "X-Kvorum-Level", "build=2,speaks=1,requires=1,uses=1"};
+        String[] held = {"X-Kvorum-Node", "node4", "X-Kvorum-Level", "build=9,speaks=8,requires=1,uses=1"};
         assertThat(api.send("GET", "/internal/ping", held).json().getString("detail"))
-                .endsWith("node4 is limited to level 1. Remove the cluster.maxLevel setting on node4");
+                .endsWith("node4 is limited to level 8. Remove the cluster.maxLevel setting on node4");
 
-        String[] ready = {"X-Kvorum-Node", "node4", "X-Kvorum-Level", "build=2,speaks=2,requires=1,uses=1"};
-        assertThat(api.send("GET", "/internal/ping", ready).status()).isEqualTo(204);
+        String[] ready = {"X-Kvorum-Node", "node4", "X-Kvorum-Level", "build=9,speaks=9,requires=1,uses=1"};
+        assertThat(api.send("GET", "/internal/ping", ready).status()).isEqualTo(200);
         assertThat(api.send("GET", "/internal/ping").status())
                 .as("an operator's look")
-                .isEqualTo(204);
+                .isEqualTo(200);
     }
 
     @Test
@@ -672,10 +681,10 @@ class InternalRoutesTest {
     }
 
     @Test
-    void ping_says_who_is_there() {
+    void ping_says_who_is_there() throws MalformedRecordException {
         RawHttp.Response answer = api.send("GET", "/internal/ping");
-        assertThat(answer.status()).isEqualTo(204);
+        assertThat(answer.status()).isEqualTo(200);
         assertCarriesTheNodesSide(answer);
-        assertThat(answer.header("Content-Length")).isNull();
+        assertThat(PingCodec.decode(Buffer.buffer(answer.body()))).isPresent();
     }
 }

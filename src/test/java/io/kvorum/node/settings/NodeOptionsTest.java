@@ -11,6 +11,7 @@ import io.kvorum.runtime.SharedHeap;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.table.MemorySettings;
 import io.kvorum.testing.Configs;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -84,7 +85,8 @@ class NodeOptionsTest {
             EngineType engine, Long cacheBytes, long machineMib, long heapMib, long tableMib) {
         MachineMemory machine = new MachineMemory(machineMib << 20, false);
 
-        long bytes = NodeOptions.tableBytes(new StorageConfig(engine, cacheBytes), heapMib << 20, machine);
+        long bytes = NodeOptions.tableBytes(
+                new StorageConfig(engine, cacheBytes, List.of(), null, true, List.of()), heapMib << 20, machine);
 
         assertThat(bytes >> 20).isEqualTo(tableMib);
     }

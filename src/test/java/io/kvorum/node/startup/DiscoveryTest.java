@@ -9,6 +9,7 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.node.migration.OldMembers;
 import io.kvorum.node.state.ConflictSetting;
 import io.kvorum.peer.PeerSettings;
 import io.kvorum.peer.SeedProbe;
@@ -21,6 +22,7 @@ import io.kvorum.testing.LoggedLines;
 import io.kvorum.testing.ProxyReply;
 import io.kvorum.testing.SeededEntropy;
 import io.kvorum.testing.VirtualTime;
+import io.kvorum.version.Level;
 import io.netty.channel.ConnectTimeoutException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -76,6 +78,7 @@ class DiscoveryTest {
                 new ConflictSetting(KvorumConfig.defaults()),
                 Topology.NONE,
                 true,
+                new OldMembers(Level.OLDEST.number(), false, time.clock()),
                 new SeedProbe(
                         this::answer,
                         settings,
@@ -216,7 +219,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void a_newcomer_warns_that_it_guesses_the_conflict_policy_of_older_members() {
+    void a_newcomer_warns_that_it_guesses_the_conflict_policy_of_members_that_state_none() {
         world.put(NODE1.address(), call -> member(NODE1.id(), INCARNATION, ONE.join(SELF)));
         try (LoggedLines log = LoggedLines.of(Discovery.class.getName())) {
             Future<BootstrapDecision.Start> start = discovery(
@@ -226,7 +229,7 @@ class DiscoveryTest {
             assertThat(time.runUntil(start::succeeded, 10_000)).isTrue();
             assertThat(log.all()).anySatisfy(line -> assertThat(line)
                     .startsWith("WARN Using conflicts=lww")
-                    .contains("too old to state theirs", "set conflicts"));
+                    .contains("have not stated theirs", "set conflicts"));
         }
     }
 

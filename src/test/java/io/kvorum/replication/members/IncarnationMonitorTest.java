@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Member;
-import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.transfer.ReadGate;
@@ -134,16 +133,15 @@ class IncarnationMonitorTest {
 
     @Test
     void files_are_checked_for_a_newer_member_until_an_older_one_vouches_for_them() {
-        IncarnationMonitor watch = watch(3, started, false);
         List<String> checks = new ArrayList<>();
-        watch.checkFiles(new CheckPolicy.AnyVoucher(), () -> checks.add("begun"));
+        IncarnationMonitor watch = needingMajority(3, checks);
 
         watch.hear("node4", OTHER, null);
         saves.get(0).complete();
         assertThat(checks).containsExactly("begun");
         assertThat(published).last().matches(Incarnations::isQuarantined);
 
-        watch.hear("node2", OTHER, earlier.ownText());
+        vouch(watch, "node2", members(3));
         assertThat(answersReads()).isTrue();
         assertThat(behind).isEmpty();
     }
@@ -157,7 +155,7 @@ class IncarnationMonitorTest {
 
     private void vouch(IncarnationMonitor watch, String node, Topology itsList) {
         watch.hear(node, OTHER, earlier.ownText());
-        watch.hearList(node, itsList.digest(), new SpokenLevels(7, 7, 7, 7).toString());
+        watch.hearList(node, itsList.digest());
     }
 
     private void change(IncarnationMonitor watch, Topology list) {
@@ -171,16 +169,6 @@ class IncarnationMonitorTest {
             grown = grown.join(new Member("node" + number, "localhost:" + (8080 + number)));
         }
         return grown;
-    }
-
-    @Test
-    void one_member_below_level_7_vouches_for_all_keys() {
-        IncarnationMonitor watch = needingMajority(12, new ArrayList<>());
-
-        watch.hear("node2", OTHER, earlier.ownText());
-        watch.hearList("node2", "another list", new SpokenLevels(7, 6, 6, 6).toString());
-
-        assertThat(watch.isConfirmed()).isTrue();
     }
 
     @Test
@@ -241,7 +229,7 @@ class IncarnationMonitorTest {
         change(watch, later);
         for (String newcomer : List.of("node5", "node6")) {
             watch.hear(newcomer, OTHER, null);
-            watch.hearList(newcomer, later.digest(), new SpokenLevels(7, 7, 7, 7).toString());
+            watch.hearList(newcomer, later.digest());
         }
 
         vouch(watch, "node2", later);

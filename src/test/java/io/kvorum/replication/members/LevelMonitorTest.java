@@ -6,13 +6,10 @@ import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
-import io.kvorum.failure.FailureCode;
-import io.kvorum.failure.KvorumException;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.testing.ManualReplicas;
 import io.kvorum.testing.RecordedEvents;
 import io.kvorum.testing.VirtualTime;
-import io.kvorum.version.Level;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -148,42 +145,5 @@ class LevelMonitorTest implements LevelMonitor.Ports {
         assertThat(watch.holdingBack()).containsExactly("node2 runs a version that supports only level 1");
         watch.changed(TWO.leave("node2"), null, null);
         assertThat(done).last().isEqualTo("directory 2");
-    }
-
-    @Test
-    void a_request_waits_while_the_level_is_about_to_rise() {
-        LevelMonitor watch = watch(ALONE);
-        Future<Void> reached = watch.reached(Level.ATTRIBUTES, ports, ports.nanosIn(1_000));
-        watch.advance();
-        written();
-        assertThat(reached.isComplete()).isFalse();
-        written();
-        assertThat(reached.succeeded()).isTrue();
-    }
-
-    @Test
-    void a_watch_is_refused_for_good_only_when_a_member_holds_the_cluster_back() {
-        LevelMonitor watch = watch(TWO);
-        Future<Void> early = watch.reachedOrNotReady(Level.ATTRIBUTES, ports, ports.nanosIn(1_000));
-        time.advance(500);
-        assertThat(((KvorumException) early.cause()).code()).isEqualTo(FailureCode.NOT_READY);
-
-        watch.hear("node2", null);
-        written();
-        Future<Void> held = watch.reachedOrNotReady(Level.ATTRIBUTES, ports, ports.nanosIn(1_000));
-        assertThat(((KvorumException) held.cause()).code()).isEqualTo(FailureCode.LEVEL_NOT_REACHED);
-    }
-
-    @Test
-    void a_request_is_refused_at_once_when_a_member_holds_the_cluster_back_and_else_in_time() {
-        LevelMonitor watch = watch(TWO);
-        Future<Void> late = watch.reached(Level.ATTRIBUTES, ports, ports.nanosIn(1_000));
-        assertThat(late.isComplete()).isFalse();
-        time.advance(500);
-        assertThat(late.cause()).hasMessageContaining("node2 has not reported its protocol level");
-        watch.hear("node2", null);
-        written();
-        assertThat(watch.reached(Level.ATTRIBUTES, ports, ports.nanosIn(1_000)).cause())
-                .hasMessageContaining("node2 runs a version that supports only level 1");
     }
 }

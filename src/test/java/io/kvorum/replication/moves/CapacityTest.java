@@ -20,7 +20,7 @@ class CapacityTest implements MovePorts {
     private final Membership membership =
             new Membership(founded("abcd"), Rings.DEFAULT_QUORUM, 20, topology -> Future.succeededFuture());
     private final FitCheck fit = new FitCheck(membership, this, null, node -> false);
-    private final OperatorRequests requests = new OperatorRequests(membership, fit, this, null, () -> true);
+    private final OperatorRequests requests = new OperatorRequests(membership, fit, this, null);
     private long limitBytes = 101 * MIB;
 
     @Test

@@ -42,7 +42,6 @@ class MovePlannerTest {
     private boolean votersAreMembers = true;
     private boolean votersAreSettled = true;
     private boolean hasNewMark;
-    private boolean allowsAbsence = true;
     private final Map<String, Duration> downtime = new TreeMap<>();
     private final Set<String> withVotes = new TreeSet<>();
 
@@ -58,8 +57,7 @@ class MovePlannerTest {
                 takesNewcomersQuorum,
                 new Reports(votersAreMembers, votersAreSettled, hasNewMark, said, withVotes),
                 id -> !down.contains(id),
-                id -> downtime.getOrDefault(id, Duration.ZERO),
-                allowsAbsence);
+                id -> downtime.getOrDefault(id, Duration.ZERO));
     }
 
     private Step next(Topology topology) {
@@ -124,16 +122,13 @@ class MovePlannerTest {
     }
 
     @Test
-    void a_move_begins_without_a_dead_member_from_level_7_once_the_others_have_their_votes() {
+    void a_move_begins_without_a_dead_member_once_the_others_have_their_votes() {
         die("c");
         votersAreSettled = false;
         assertThat(waited(waiting).detail()).contains("still applying the last membership change");
 
         withVotes.addAll(ids("ab"));
         assertThat(((Begin) next(waiting)).successor().absent()).containsExactly("c");
-
-        allowsAbsence = false;
-        assertThat(waited(waiting).nodes()).containsExactly("c");
     }
 
     @Test

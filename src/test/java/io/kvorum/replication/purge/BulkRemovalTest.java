@@ -248,7 +248,7 @@ class BulkRemovalTest {
         Record value = records.get(0);
         Record dropped = Record.of(value.key(), value.versioned().withoutValues(any -> true));
         Record promise = Record.of("promise", Versioned.barringRoundsUpTo(HybridTimestamp.ofMillis(now())));
-        ask(new RaiseLevel(Level.INDEPENDENT_RANGES.number()));
+        ask(new RaiseLevel(Level.OLDEST.number()));
         assertThat(ask(new Receive(List.of(dropped, promise))).failures()).containsOnly(Optional.empty());
         begin();
 

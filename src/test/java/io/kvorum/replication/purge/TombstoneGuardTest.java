@@ -14,6 +14,7 @@ import io.kvorum.node.settings.NodeOptions;
 import io.kvorum.node.storage.StorageService;
 import io.kvorum.replication.Retention;
 import io.kvorum.replication.purge.PurgeRequest.Tombstone;
+import io.kvorum.replication.quarantine.IncarnationAdvance;
 import io.kvorum.storage.StoragePorts;
 import io.kvorum.testing.Configs;
 import io.kvorum.testing.FaultyDisk;
@@ -55,6 +56,8 @@ class TombstoneGuardTest {
                 new StorageMeters(new SimpleMeterRegistry(), time.clock(), failure -> {}));
         settle();
         storage = opened.result();
+        storage.handle(new RaiseLevel(Level.OLDEST.number()));
+        settle();
         time.clock().advanceMillis(RETENTION.keepMillis());
     }
 
@@ -121,8 +124,7 @@ class TombstoneGuardTest {
 
     @Test
     void repeat_of_a_write_to_another_key_holds_no_purge_up() {
-        storage.handle(new RaiseLevel(Level.RETRYABLE_WRITES.number()));
-        settle();
+
         merge(Versions.first("deleted", "node2@1", longAgo, null));
         merge(Versions.first("busy", "node2@1", longAgo, "v"));
         settle();
@@ -145,7 +147,7 @@ class TombstoneGuardTest {
         settle();
 
         assertThat(purge("deleted")).isNull();
-        time.clock().advanceMillis(RETENTION.underWayMillis());
+        time.clock().advanceMillis(IncarnationAdvance.LAG_MILLIS);
 
         assertThat(purge("deleted")).isEqualTo(List.of(true));
     }

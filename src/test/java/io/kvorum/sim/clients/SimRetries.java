@@ -21,7 +21,6 @@ import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.testing.Requests;
 import io.kvorum.version.Attributes;
 import io.kvorum.version.HybridTimestamp;
-import io.kvorum.version.Level;
 import io.vertx.core.Future;
 import java.util.Random;
 import java.util.function.BiConsumer;
@@ -62,9 +61,7 @@ final class SimRetries {
     /** Learns the cluster's time from a node, as a real client does from a response header. */
     private void syncTime(SimNode node) {
         SimProcess process = node.process();
-        if (process != null
-                && process.level() >= Level.RETRYABLE_WRITES.number()
-                && !process.clock().state().isTimeUnknown()) {
+        if (process != null && process.level() > 0 && !process.clock().state().isTimeUnknown()) {
             ids.hear(process.clock().fastestMillis(), cluster.time().nowNanos());
         }
     }

@@ -10,13 +10,11 @@ import io.kvorum.sim.runtime.SimClock;
 import io.kvorum.version.Attributes;
 import io.kvorum.version.Dot;
 import io.kvorum.version.HybridTimestamp;
-import io.kvorum.version.Level;
 import io.kvorum.version.Record;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.Value;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -152,9 +150,7 @@ public final class FutureBuildWriter {
     private void write() {
         SimNode member = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
         String key = "hot" + random.nextInt(SimSettings.HOT_KEYS);
-        boolean allowed = member.isUp()
-                && member.process().level() >= Level.ATTRIBUTES.number()
-                && cluster.hasLatestTopology(member);
+        boolean allowed = member.isUp() && cluster.hasLatestTopology(member);
         List<SimNode> replicas = allowed ? cluster.replicas(member.process().topology(), key) : List.of();
         if (!allowed || !replicas.stream().allMatch(SimNode::isUp)) {
             return;
@@ -227,16 +223,6 @@ public final class FutureBuildWriter {
         if (!condition) {
             cluster.reportViolation(
                     new Violation(Promise.ATTRIBUTES_STAY, "Attributes are gone or changed: " + record));
-        }
-    }
-
-    /** Checks that the attribute is not sent to the first release, which would treat it as corruption. */
-    void requireReadableBy(SimNode receiver, Buffer body) {
-        if (receiver.build() == SimBuild.RELEASED
-                && body != null
-                && body.toString().contains('"' + ATTRIBUTE + '"')) {
-            cluster.reportViolation(new Violation(
-                    Promise.OLDER_BUILDS_UNDERSTAND, receiver.id() + " knows no attributes and was sent " + body));
         }
     }
 }

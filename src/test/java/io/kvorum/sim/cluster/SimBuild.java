@@ -7,9 +7,9 @@ import io.vertx.core.json.JsonObject;
 
 /** The software version that a simulated node runs. All of them use the current code, restricted to imitate older behaviour. */
 public enum SimBuild {
-    /** The first release, which supports only level 1 and sends no level header. */
-    RELEASED(Level.RELEASED),
-    /** The current build, held at level 1 by {@code cluster.maxLevel}. */
+    /** The last release, which supports only the oldest level. */
+    RELEASED(Level.OLDEST),
+    /** The current build, held at the oldest level by {@code cluster.maxLevel}. */
     HELD(latest()),
     /** The current build, unrestricted. */
     TODAY(latest());
@@ -29,7 +29,9 @@ public enum SimBuild {
 
     /** Adds this build's settings to a node's configuration. */
     KvorumConfig configured(KvorumConfig base) {
-        return this == HELD ? base.with(new JsonObject("{\"cluster\":{\"maxLevel\":1}}")) : base;
+        return this == HELD
+                ? base.with(JsonObject.of("cluster", JsonObject.of("maxLevel", Level.OLDEST.number())))
+                : base;
     }
 
     /** Returns the description of this build that production code uses. */

@@ -553,7 +553,6 @@ public final class SimCluster implements SimWire.WireSpy {
         calls.merge(call.path(), 1L, Long::sum);
         limitChecker.checkBatch(to, call);
         countScans(call);
-        futureBuildWriter.requireReadableBy(node(to), call.body());
         if (call.path().equals("/internal/replicate") || call.path().equals("/internal/vote")) {
             checkDots(call.body());
         }
@@ -620,10 +619,6 @@ public final class SimCluster implements SimWire.WireSpy {
                 + truncate(reply.body()));
         replyListener.accept(call, reply);
         time.trace("reply", from.hashCode() * 31L + reply.status());
-        String caller = call.headers().get(InternalHeaders.NODE);
-        if (caller != null) {
-            futureBuildWriter.requireReadableBy(node(caller), reply.body());
-        }
         if (reply.status() == 500) {
             reportViolation(
                     new Violation(Promise.NO_SURPRISE, from + " answered " + call.path() + " with " + reply.body()));

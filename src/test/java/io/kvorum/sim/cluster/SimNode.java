@@ -1,7 +1,6 @@
 package io.kvorum.sim.cluster;
 
 import io.kvorum.bus.BusMessage;
-import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.StorageMessages.Fetch;
 import io.kvorum.bus.StorageMessages.Fetched;
 import io.kvorum.check.Violation;
@@ -202,7 +201,8 @@ public final class SimNode {
 
     private boolean hasLevelRisen() {
         byte[] identity = disk.files().get("identity.json");
-        return identity != null && !new String(identity, StandardCharsets.UTF_8).contains("\"format\":1");
+        return identity != null
+                && new String(identity, StandardCharsets.UTF_8).contains("\"format\":" + SimBuild.HIGHEST);
     }
 
     /** Starts a process unless one is running, and enables automatic restarts. Advance time to let it come up. */
@@ -216,11 +216,7 @@ public final class SimNode {
         SimLoop incarnation = loop;
         SimBus bus = new SimBus(loop, this::onUncaught);
         bus.onMessage(message -> cluster.recordBusMessage(this, message));
-        if (build == SimBuild.RELEASED) {
-            // The first release serves any caller with its cluster's name, so newer nodes must protect themselves.
-            bus.stub(CoordinatorMessages.CheckCluster.class);
-        }
-        SimWire wire = new SimWire(id, build, loop, cluster.time(), cluster.network(), cluster::nodeAt, cluster.spy());
+        SimWire wire = new SimWire(id, loop, cluster.time(), cluster.network(), cluster::nodeAt, cluster.spy());
         listener = new SimListener(
                 id,
                 cluster.coverage(),

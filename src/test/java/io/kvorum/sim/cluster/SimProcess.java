@@ -26,6 +26,7 @@ import io.kvorum.http.health.HealthSource.Status;
 import io.kvorum.node.SnapshotService;
 import io.kvorum.node.coordinator.CoordinatorService;
 import io.kvorum.node.healing.HealingWait;
+import io.kvorum.node.migration.LevelMigration;
 import io.kvorum.node.settings.NodeOptions;
 import io.kvorum.node.settings.NodeTimers;
 import io.kvorum.node.startup.Discovery;
@@ -64,6 +65,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -241,9 +243,9 @@ public final class SimProcess {
     }
 
     private Future<Void> startCoordinator(BootstrapDecision.Start start) {
-        Promise<StartingState> read = Promise.promise();
-        loop.run(() -> StartingFiles.read(stored, start, config), read::complete, read::fail);
-        return read.future().compose(starting -> {
+        Future<StartingState> read = LevelMigration.run(stored, ports.bus(), this::blocking)
+                .compose(migrated -> blocking(() -> StartingFiles.read(migrated, start, config)));
+        return read.compose(starting -> {
             coordinator = new CoordinatorService(
                     conflicts.config(),
                     starting,
@@ -255,6 +257,10 @@ public final class SimProcess {
             fronts.forEach(front -> front.startCoordinating(conflicts.config(), coordinator, view, ports, listener));
             return coordinator.start(timers);
         });
+    }
+
+    private <T> Future<T> blocking(Callable<T> work) {
+        return Future.future(done -> loop.run(work::call, done::complete, done::fail));
     }
 
     /** Builds the part of the status that moves and healing need. A real node takes it from its metrics, which are not simulated. */
@@ -339,7 +345,7 @@ public final class SimProcess {
         return coordinator;
     }
 
-    /** Returns the Paxos voting status, or null until the coordinator exists and all members support conditional writes. */
+    /** Returns the Paxos voting status, or null until the coordinator exists. */
     public VotingStatus voting() {
         return coordinator == null ? null : coordinator.paxos().voters().status();
     }

@@ -26,7 +26,6 @@ final class SimWire implements Wire {
     private static final int PAGES_PER_DISCONNECT = 4;
 
     private final String from;
-    private final SimBuild build;
     private final SimLoop loop;
     private final SimTime time;
     private final SimNetwork network;
@@ -51,14 +50,12 @@ final class SimWire implements Wire {
      */
     SimWire(
             String from,
-            SimBuild build,
             SimLoop loop,
             SimTime time,
             SimNetwork network,
             Function<String, SimNode> nodeAt,
             WireSpy spy) {
         this.from = from;
-        this.build = build;
         this.loop = loop;
         this.time = time;
         this.network = network;
@@ -80,35 +77,29 @@ final class SimWire implements Wire {
             return response.future();
         }
         String to = node.id();
-        Call sent = call.hangUp() == null ? call : withHangUp(call, carryHangUp(call, to, response));
+        Call sent = network.rewritten(call.hangUp() == null ? call : withHangUp(call, carryHangUp(call, to, response)));
         network.deliverCall(from, to, call, () -> {
             if (!node.isRunning()) {
                 deliverResponse(to, () -> reportUnreachable(response, new ConnectException("Connection refused")));
                 return;
             }
-            if (network.lacksRoute(call.path())
-                    || (node.build() == SimBuild.RELEASED
-                            && call.path()
-                                    .equals(PeerCalls.BUCKET_DIGESTS.route().path()))) {
+            if (network.lacksRoute(call.path())) {
                 deliverResponse(
                         to,
                         () -> response.tryFail(
                                 new KvorumException(FailureCode.NO_SUCH_ROUTE, "There is no " + call.path())));
                 return;
             }
-            boolean omitsLevel = build == SimBuild.RELEASED || node.build() == SimBuild.RELEASED;
-            Call deliveredCall = omitsLevel ? LevelHeaderFilter.strip(sent) : sent;
-            spy.onCallArrived(to, deliveredCall);
+            spy.onCallArrived(to, sent);
             node.receive(
-                    deliveredCall,
+                    sent,
                     reply -> {
-                        Reply deliveredReply = omitsLevel ? LevelHeaderFilter.strip(reply) : reply;
-                        spy.onReplySent(to, deliveredCall, deliveredReply);
+                        spy.onReplySent(to, sent, reply);
                         deliverResponse(
                                 to,
                                 injectDisconnect(call)
                                         ? () -> response.tryFail(new IOException("Connection was closed"))
-                                        : () -> response.tryComplete(deliveredReply));
+                                        : () -> response.tryComplete(reply));
                     },
                     () -> deliverResponse(
                             to, () -> reportUnreachable(response, new IOException("Connection reset by peer"))));

@@ -20,7 +20,7 @@ public record Upgrade(List<SimBuild> atFirst, List<Exchange> exchanges) {
     /** A restart of one node with another build. Its string form is part of the trace hash. */
     public record Exchange(long atMillis, int node, SimBuild build) {}
 
-    /** Returns a schedule in which all nodes stay at level 1. */
+    /** Returns a schedule in which all nodes stay at the oldest level. */
     public static Upgrade none(SimSettings settings) {
         return new Upgrade(Collections.nCopies(settings.nodes() + settings.spare(), SimBuild.HELD), List.of());
     }
@@ -30,7 +30,7 @@ public record Upgrade(List<SimBuild> atFirst, List<Exchange> exchanges) {
         return new Upgrade(Collections.nCopies(settings.nodes() + settings.spare(), SimBuild.TODAY), List.of());
     }
 
-    /** Returns a rolling upgrade of the founders, from the first release to the current build, in the first seconds of the run. */
+    /** Returns a rolling upgrade of the founders, from the last release to the current build, in the first seconds of the run. */
     public static Upgrade early(SimSettings settings) {
         List<SimBuild> atFirst = IntStream.range(0, settings.nodes() + settings.spare())
                 .mapToObj(node -> node < settings.nodes() ? SimBuild.RELEASED : SimBuild.TODAY)
@@ -42,7 +42,7 @@ public record Upgrade(List<SimBuild> atFirst, List<Exchange> exchanges) {
                         .toList());
     }
 
-    /** Derives a schedule from the seed: half stay at level 1, a quarter start upgraded, and a quarter mix builds. */
+    /** Derives a schedule from the seed: half stay at the oldest level, a quarter start upgraded, and a quarter mix builds. */
     public static Upgrade draw(long seed, SimSettings settings, long durationMillis) {
         Random random = new Random(seed * SEED_MULTIPLIER);
         int nodes = settings.nodes() + settings.spare();

@@ -365,17 +365,4 @@ class ClockSchedulesTest {
             assertThat(put(node, "other", null).result().timestamp().millis()).isLessThan(trueTimeMillis() + 1_000);
         }
     }
-
-    @Test
-    void old_release_reports_no_clock_and_its_timestamps_from_the_future_are_refused() {
-        start(SimSettings.ofThreeNodes(), List.of(SimBuild.TODAY, SimBuild.HELD, SimBuild.RELEASED));
-        advanceSeconds(5);
-
-        c.clock().setOffset(TWO_HOURS_MILLIS);
-        advanceSeconds(2);
-
-        assertThat(List.of(clockState(a), clockState(b))).containsOnly(ClockState.OK);
-        assertThat(put(c, "k", null).failed()).isTrue();
-        assertThat(a.storedRecord("k")).isNull();
-    }
 }

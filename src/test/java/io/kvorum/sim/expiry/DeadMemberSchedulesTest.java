@@ -137,22 +137,6 @@ class DeadMemberSchedulesTest {
     }
 
     @Test
-    void every_member_is_needed_below_level_7() {
-        script = new PurgeScript(EngineType.MEMORY, Tuning.AMPLE_MEMORY, 6, 0, "{'cluster':{'maxLevel':6}}");
-        victim = script.cluster.node("node6");
-        script.advanceSeconds(25);
-        String key = unrelatedKey("key");
-        script.write(key, "v", PurgeScript.IF_ABSENT);
-        victim.kill();
-        script.delete(key);
-
-        script.advanceSeconds(45);
-
-        assertThat(script.isPurged(key)).isFalse();
-        assertThat(script.a.copyFiles()).doesNotContainKey("cleanup.json");
-    }
-
-    @Test
     void former_replica_that_died_before_its_cleanup_holds_back_the_keys_that_it_lost() {
         bootstrap("{}");
         String lost = keyLostBy(victim);

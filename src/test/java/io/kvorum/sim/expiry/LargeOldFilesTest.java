@@ -1,16 +1,19 @@
 package io.kvorum.sim.expiry;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.cluster.Levels;
+import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.replication.members.Members;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.storage.EngineType;
 import io.kvorum.version.Level;
 import io.kvorum.version.Record;
-import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,11 +34,7 @@ class LargeOldFilesTest {
     private List<String> purged;
 
     private void backUpThenPurge(EngineType engine, int nodes) {
-        backUpThenPurge(new LargeStore(engine, nodes, 0));
-    }
-
-    private void backUpThenPurge(LargeStore filled) {
-        store = filled;
+        store = new LargeStore(engine, nodes, 0);
         script = store.script;
         script.advanceSeconds(4);
         backupOfA = script.a.copyFiles();
@@ -127,21 +126,21 @@ class LargeOldFilesTest {
 
     @Test
     void files_of_level_6_are_checked_one_by_one_although_the_level_rose_before_a_restart() {
-        backUpThenPurge(new LargeStore(EngineType.MEMORY, 3, 0, "{'cluster':{'maxLevel':6}}"));
-        for (SimNode node : List.of(script.a, script.b, script.c)) {
-            node.kill();
-            node.configure(node.config().with(new JsonObject("{\"cluster\":{\"maxLevel\":7}}")));
-            script.start(node);
-        }
-        script.awaitWithin(
-                150, "the purge of replayed tombstones", () -> purged.stream().allMatch(script::isPurged));
+        backUpThenPurge(EngineType.MEMORY, 3);
+        backupOfB = new TreeMap<>(backupOfB);
+        backupOfB.put(
+                "levels.json",
+                (new String(
+                                        Levels.of(script.b.id(), new SpokenLevels(6, 6, 6, 6))
+                                                .toJson(),
+                                        UTF_8) + "\n")
+                        .getBytes(UTF_8));
         store.dropFilter =
                 (from, call, send) -> from.equals(script.b.id()) && call.path().matches("/internal/(transfer|fetch).*");
         restartFrom(script.b, backupOfB);
         script.advanceSeconds(3);
         assertThat(script.b).matches(LargeOldFilesTest::isChecking);
-        assertThat(members(script.b).levels().isReached(Level.INDEPENDENT_RANGES))
-                .isTrue();
+        assertThat(members(script.b).levels().isReached(Level.OLDEST)).isTrue();
         List<Record> unmarkedTombstones = purged.stream()
                 .map(key -> Record.of(key, script.b.storedState(key).withoutValues(any -> true)))
                 .toList();

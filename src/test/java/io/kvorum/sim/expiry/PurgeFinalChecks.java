@@ -5,7 +5,6 @@ import io.kvorum.check.Violation;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.sim.cluster.QuotaRecount;
-import io.kvorum.sim.cluster.SimBuild;
 import io.kvorum.sim.cluster.SimCluster;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
@@ -34,14 +33,13 @@ public final class PurgeFinalChecks {
     }
 
     /**
-     * Runs the checks, after faults and writes have stopped. Members below the highest level guarantee less, so only
-     * their quota usage is checked.
+     * Runs the checks, after faults and writes have stopped.
      */
     public void check(List<SimNode> members) {
         long startMillis = new SimClock(cluster.time()).wallMillis();
         long deadline = cluster.time().nowNanos() + TIMEOUT_SECONDS * SECOND;
         for (SimNode node : members) {
-            while (node.process().level() == SimBuild.HIGHEST) {
+            while (true) {
                 Optional<String> problem = findUnreclaimed(node, startMillis).or(() -> findMiscount(node));
                 if (problem.isEmpty()) {
                     break;

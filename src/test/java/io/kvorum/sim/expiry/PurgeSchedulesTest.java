@@ -55,16 +55,6 @@ class PurgeSchedulesTest {
                 .isEmpty());
     }
 
-    @Test
-    void plain_value_is_not_swept_while_a_member_may_not_know_the_merge_rule() {
-        PurgeScript script = new PurgeScript(EngineType.MEMORY, "{'cluster':{'maxLevel':5}}");
-        script.put("key", "v");
-        script.expire("key", 1);
-        script.advanceSeconds(45);
-
-        assertThat(script.storedValues("key")).hasSize(3);
-    }
-
     @ParameterizedTest
     @EnumSource(EngineType.class)
     void receipts_are_stripped_once_no_request_can_be_retried(EngineType engine) {

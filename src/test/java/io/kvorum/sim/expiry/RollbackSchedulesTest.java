@@ -424,10 +424,9 @@ class RollbackSchedulesTest {
         assertPurgedValueSetAside();
     }
 
-    /** At level 1 the member list does not record that the handover from a departed node has finished. */
     @Test
     void rebuilt_node_takes_no_purged_value_from_a_node_that_has_left() {
-        script = new PurgeScript(EngineType.MEMORY, Tuning.AMPLE_MEMORY, 1, "{'cluster':{'maxLevel':1}}");
+        script = new PurgeScript(EngineType.MEMORY, Tuning.AMPLE_MEMORY, 1, "{}");
         script.put("used", "voucher");
         script.join();
         script.start();

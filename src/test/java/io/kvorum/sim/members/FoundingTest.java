@@ -9,6 +9,7 @@ import io.kvorum.request.RequestOptions;
 import io.kvorum.sim.cluster.SimBuild;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.version.Expiry;
+import io.kvorum.version.Level;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -77,9 +78,7 @@ class FoundingTest {
         script.advance(2_000);
 
         assertThat(script.put(1, "text", "Ada")).isEqualTo("written");
-        assertThat(script.put(1, "session", "Ada", WITH_TTL))
-                .startsWith("level_not_reached")
-                .contains("node2");
+        assertThat(script.node(1).process().level()).isEqualTo(Level.OLDEST.number());
     }
 
     /** Node1 and node2 have lost their disks, and cannot know that a cluster existed. */

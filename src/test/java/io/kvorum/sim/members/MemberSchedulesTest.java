@@ -131,15 +131,6 @@ class MemberSchedulesTest {
     }
 
     @Test
-    void cluster_below_the_paxos_level_has_no_voter_lists() {
-        script = new MemberScript(2, 3, SimBuild.HELD);
-        script.advance(3_000);
-        assertThat(script.confirm(1)).startsWith("level_not_reached");
-        assertThat(script.calls()).contains("/internal/ping").doesNotContain("/internal/voters");
-        assertThat(script.node(1).disk().files()).doesNotContainKey("voters.json");
-    }
-
-    @Test
     void growing_from_one_member_to_three_needs_both_voters_while_there_are_two() {
         script = new MemberScript(1, 3, SimBuild.TODAY);
         assertThat(script.create(1, KEY, "early")).contains("unavailable", "Add members");

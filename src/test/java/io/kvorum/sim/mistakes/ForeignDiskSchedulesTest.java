@@ -200,7 +200,7 @@ class ForeignDiskSchedulesTest {
 
     @Test
     void empty_node_that_once_ran_alone_does_not_raise_the_level_of_a_half_upgraded_cluster() {
-        int older = Level.RETRYABLE_WRITES.number();
+        int older = Level.OLDEST.number();
         site.configure(2, "cluster.maxLevel=" + older);
         site.bootstrap().verify();
         site.crash(3);

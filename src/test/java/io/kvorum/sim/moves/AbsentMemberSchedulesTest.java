@@ -539,20 +539,6 @@ class AbsentMemberSchedulesTest {
     }
 
     @Test
-    void below_level_7_a_move_needs_all_members() {
-        MoveScript script =
-                new MoveScript(4).configure("{\"cluster\":{\"maxLevel\":6}}").bootstrap();
-        script.crash(4);
-        script.advance(EXCLUSION_MILLIS);
-
-        assertThat(script.setLayout(1, members(1, 2, 3)))
-                .startsWith("unavailable")
-                .contains("node4");
-        script.start(5);
-        assertThat(script.topology(1).isMember("node5")).isTrue();
-    }
-
-    @Test
     void two_immediate_joins_with_one_member_dead_do_not_wait_for_each_other() {
         MoveScript script = MoveScript.of(4);
         MoveTraffic traffic = startTrafficWithout(script, 4);

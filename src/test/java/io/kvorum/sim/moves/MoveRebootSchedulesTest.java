@@ -250,14 +250,4 @@ class MoveRebootSchedulesTest {
 
         script.await("the repair", () -> script.node(newcomer).storedRecord(missed) != null);
     }
-
-    @Test
-    void below_level_7_a_move_waits_only_a_minute() {
-        beginMove(MoveScript.atLevel(6, 3), 1, 2, 3, 4);
-        script.crash(4);
-
-        script.advance(REBOOT_MILLIS);
-
-        assertThat(script.topology(1).layout().isMoving()).isFalse();
-    }
 }

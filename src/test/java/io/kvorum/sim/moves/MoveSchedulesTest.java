@@ -4,7 +4,6 @@ import static io.kvorum.sim.moves.MoveScript.ids;
 import static io.kvorum.sim.moves.MoveScript.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.cluster.ElectedLayout;
 import io.kvorum.quorum.QuorumSpec;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -92,26 +91,5 @@ class MoveSchedulesTest {
         script.requestMoveTo(4, 5, 6);
 
         traffic.assertNothingFailedAmong(4, 5, 6);
-    }
-
-    @Test
-    void member_at_level_4_blocks_moves_until_it_is_upgraded() {
-        MoveScript script =
-                new MoveScript(3).configure("{\"cluster\":{\"maxLevel\":4}}", 3).bootstrap();
-        assertThat(script.setLayout(1, quorum(null, 3, null)))
-                .startsWith("level_not_reached")
-                .contains("node3");
-        assertThat(script.cancel(1)).startsWith("level_not_reached");
-        script.start(4);
-        assertThat(script.topology(1).memberIds()).as("the members at once").isEqualTo(ids(1, 2, 3, 4));
-        script.awaitMembers(1, 2, 3, 4);
-        assertThat(script.topology(1).layout()).isEqualTo(ElectedLayout.NONE);
-
-        script.crash(3);
-        script.configure("{\"cluster\":{\"maxLevel\":5}}", 3).start(3);
-        script.await("the level", () -> script.node(1).process().level() == 5);
-        assertThat(script.setLayout(1, quorum(null, 3, null))).isEqualTo("ok");
-        script.awaitMembers(1, 2, 3, 4);
-        assertThat(script.layout(3).spec().w()).isEqualTo(3);
     }
 }

@@ -139,13 +139,6 @@ public final class MoveScript {
         return new MoveScript(founders).configure(PURGING).bootstrap();
     }
 
-    /** Like {@link #of}, for a cluster that stays at this level. */
-    public static MoveScript atLevel(int level, int founders) {
-        return new MoveScript(founders)
-                .configure("{\"cluster\":{\"maxLevel\":" + level + "}}")
-                .bootstrap();
-    }
-
     /** Creates an unstarted cluster whose nodes ping so rarely that an hour is cheap to simulate. */
     static MoveScript withSlowTicks(int founders) {
         MoveScript script = new MoveScript(founders);

@@ -99,7 +99,7 @@ class PromiseFaultSchedulesTest {
         script.await("the transfer", () -> key.stateAt(receiver).isReserved());
         script.advance(100);
         List<PaxosMessage> late = List.of(new PaxosMessage.Prepare("", key.key(), betweenBallots));
-        Vote vote = script.requestOrFail(receiver, new StorageMessages.StoreVotes(late, Long.MAX_VALUE, true))
+        Vote vote = script.requestOrFail(receiver, new StorageMessages.StoreVotes(late, Long.MAX_VALUE))
                 .get(0);
 
         acceptBothAndCheck(other, members);

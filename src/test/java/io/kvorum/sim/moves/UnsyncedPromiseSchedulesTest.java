@@ -22,7 +22,7 @@ class UnsyncedPromiseSchedulesTest {
 
     private Vote prepare(int at, String key) {
         List<PaxosMessage> prepare = List.of(new Prepare("", key, ballot));
-        return script.requestOrFail(at, new StorageMessages.StoreVotes(prepare, Long.MAX_VALUE, true))
+        return script.requestOrFail(at, new StorageMessages.StoreVotes(prepare, Long.MAX_VALUE))
                 .get(0);
     }
 
@@ -105,13 +105,5 @@ class UnsyncedPromiseSchedulesTest {
         script.advance(100);
 
         assertThat(script.node(3).storedState("key")).isEqualTo(script.node(1).storedState("key"));
-    }
-
-    @Test
-    void below_level_8_no_node_has_a_horizon() {
-        script = MoveScript.atLevel(7, 3);
-        addTwice("key");
-
-        assertThat(script.node(1).copyFiles()).doesNotContainKey("promises.json");
     }
 }

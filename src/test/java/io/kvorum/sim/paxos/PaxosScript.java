@@ -278,7 +278,7 @@ public final class PaxosScript {
 
     /** Delivers an accept that was delayed for an arbitrary time, and returns the replica's vote. */
     Vote deliverLateAccept(SimNode to, Record written) {
-        return requestOrFail(to, new StorageMessages.StoreVotes(List.of(new Accept("", written)), Long.MAX_VALUE, true))
+        return requestOrFail(to, new StorageMessages.StoreVotes(List.of(new Accept("", written)), Long.MAX_VALUE))
                 .get(0);
     }
 

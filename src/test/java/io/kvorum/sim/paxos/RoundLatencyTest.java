@@ -13,7 +13,6 @@ import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.faults.FaultInjector;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.WriteId;
-import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -32,36 +31,34 @@ class RoundLatencyTest {
 
     @ParameterizedTest
     @CsvSource({"20, 1, 2", "10, 10, 1"})
-    void a_write_waits_for_two_fsyncs_and_saves_a_round_trip_only_if_that_adds_no_third(
+    void a_write_to_a_new_key_waits_for_two_fsyncs_and_saves_a_round_trip_only_if_that_adds_no_third(
             int fsyncMillis, int roundTripMillis, int roundTrips) {
-        start(7, fsyncMillis, roundTripMillis);
+        start(fsyncMillis, roundTripMillis);
         double least = 2 * fsyncMillis + roundTrips * roundTripMillis;
 
         assertThat(medianMillis(1, caller -> "new" + calls)).isBetween(least, 1.15 * least);
-        assertThat(medianMillis(1, caller -> "same")).isBetween(least, 1.15 * least);
     }
 
     @Test
     void the_callers_of_a_hot_counter_all_share_one_round() {
-        start(7, 10, 1);
+        start(10, 1);
 
         assertThat(medianMillis(8, caller -> "hot")).isLessThan(35);
     }
 
     @Test
-    void from_level_8_a_write_to_a_reserved_key_waits_for_one_fsync() {
-        start(8, 20, 0);
+    void a_write_to_a_reserved_key_waits_for_one_fsync() {
+        start(20, 0);
 
         assertThat(medianMillis(1, caller -> "same")).isBetween(20.0, 25.0);
         assertThat(medianMillis(1, caller -> "new" + calls)).isBetween(40.0, 45.0);
     }
 
-    private void start(int level, double fsyncMillis, double roundTripMillis) {
+    private void start(double fsyncMillis, double roundTripMillis) {
         cluster = new SimCluster(SimSettings.ofThreeNodes(), Collections.nCopies(3, SimBuild.TODAY), 1, null);
         roundTripNanos = (long) (roundTripMillis * MILLI);
         cluster.network().addRoundTrip(roundTripNanos);
         for (SimNode node : cluster.nodes()) {
-            node.configure(node.config().with(JsonObject.of("cluster", JsonObject.of("maxLevel", level))));
             node.start();
         }
         cluster.time()

@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.node.storage.ScanLimits;
+import io.kvorum.peer.Wire;
+import io.kvorum.protocol.TransferCodec;
 import io.kvorum.replication.BusyThresholds;
 import io.kvorum.replication.repair.AntiEntropy;
+import io.kvorum.replication.transfer.TransferScan;
 import io.kvorum.ring.Ring;
 import io.kvorum.ring.Sections;
 import io.kvorum.sim.cluster.Tuning;
 import io.kvorum.sim.moves.MoveClient;
 import io.kvorum.sim.moves.MoveScript;
+import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -36,21 +40,36 @@ class RepairSchedulesTest {
     private MoveScript script;
 
     private void bootstrap(int nodes) {
-        bootstrap(MoveScript.of(nodes), nodes);
-    }
-
-    /** Below level 7, each source of a transfer sends all its records. */
-    private void bootstrapWithoutOffers(int nodes) {
-        bootstrap(MoveScript.atLevel(6, nodes), nodes);
-    }
-
-    private void bootstrap(MoveScript founded, int nodes) {
-        script = founded;
+        script = MoveScript.of(nodes);
         for (int number = 1; number <= nodes; number++) {
             script.crash(number);
             start(number);
         }
         script.awaitMembers(IntStream.rangeClosed(1, nodes).toArray());
+    }
+
+    /** Each source of a transfer sends all its records, as a former member at the lower level does. */
+    private void bootstrapWithoutOffers(int nodes) {
+        bootstrap(nodes);
+        script.cluster()
+                .network()
+                .setRewrite(call -> call.path().equals("/internal/transfer") ? withoutOffer(call) : call);
+    }
+
+    private static Wire.Call withoutOffer(Wire.Call call) {
+        TransferCodec.Asked asked = TransferCodec.decodeRequest(call.body().getBytes());
+        if (!asked.request().scan().equals(TransferScan.OFFER)) {
+            return call;
+        }
+        Buffer body = Buffer.buffer(TransferCodec.encodeRequest(asked.request().with(TransferScan.ALL), null));
+        return new Wire.Call(
+                call.method(),
+                call.address(),
+                call.path(),
+                call.headers(),
+                call.contentType(),
+                body,
+                call.timeoutMillis());
     }
 
     private void start(int number) {

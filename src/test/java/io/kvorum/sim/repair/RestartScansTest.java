@@ -18,7 +18,6 @@ import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.cluster.Tuning;
 import io.kvorum.testing.Versions;
-import io.kvorum.version.Level;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -62,16 +61,8 @@ class RestartScansTest {
         assertOnlyDivergedReplicasScan(100);
     }
 
-    @Test
-    void below_level_7_equal_replicas_scan_and_a_difference_is_repaired() {
-        bootstrap(6, Level.RETRYABLE_WRITES.number());
-
-        assertThat(scansAfterRestart(cluster.node("node1"))).isPositive();
-        repairMissedWrite();
-    }
-
     private void assertOnlyDivergedReplicasScan(int nodes) {
-        bootstrap(nodes, SimBuild.HIGHEST);
+        bootstrap(nodes);
         long digestCalls = cluster.calls("digests");
 
         assertThat(scansAfterRestart(cluster.node("node1"))).isZero();
@@ -95,10 +86,10 @@ class RestartScansTest {
         assertThat(replicas).hasSize(3).allMatch(node -> missed.equals(node.storedRecord(old.key())));
     }
 
-    private void bootstrap(int nodes, int level) {
+    private void bootstrap(int nodes) {
         // With siblings the nodes elect no voters, which would take most of the time in a large cluster.
-        JsonObject extraConfig = JsonObject.of(
-                "cluster", JsonObject.of("maxLevel", level, "vnodes", nodes > 12 ? 1 : 8), "conflicts", "siblings");
+        JsonObject extraConfig =
+                JsonObject.of("cluster", JsonObject.of("vnodes", nodes > 12 ? 1 : 8), "conflicts", "siblings");
         cluster =
                 new SimCluster(SimSettings.of(nodes), extraConfig, Collections.nCopies(nodes, SimBuild.TODAY), 1, null);
         cluster.tune(new Tuning(BusyThresholds.DEFAULT, 0, Tuning.AMPLE_MEMORY, HALF_ON_DISK, ScanLimits.DEFAULT)
@@ -106,7 +97,7 @@ class RestartScansTest {
         cluster.setTickMillis(TICK_MILLIS);
         cluster.nodes().forEach(SimNode::start);
         await("the founding", () -> cluster.nodes().stream()
-                .allMatch(node -> serves(node) && node.process().level() == level));
+                .allMatch(node -> serves(node) && node.process().level() == SimBuild.HIGHEST));
         ring = requestOrFail(cluster.node("node1"), new CoordinatorMessages.GetCluster())
                 .ring();
         Set<Integer> divided = ring.tokens().stream()

@@ -7,9 +7,7 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -25,8 +23,6 @@ public final class SimBus implements Bus {
     private final SimLoop loop;
     private final Consumer<Throwable> onUnexpectedFailure;
     private Consumer<BusMessage<?>> observer = message -> {};
-    /** The message types that succeed without reaching a handler. */
-    private final Set<Class<?>> stubbed = new HashSet<>();
     /** The handler of each address. */
     private final Map<String, Function<BusMessage<?>, Future<?>>> handlers = new TreeMap<>();
 
@@ -51,11 +47,6 @@ public final class SimBus implements Bus {
         observer = newObserver;
     }
 
-    /** Stubs out a message type: its requests succeed immediately, and reach neither a handler nor the observer. */
-    public void stub(Class<? extends BusMessage<Void>> type) {
-        stubbed.add(type);
-    }
-
     public void close() {
         handlers.clear();
     }
@@ -78,9 +69,6 @@ public final class SimBus implements Bus {
             long timeoutMillis,
             Consumer<Runnable> requestPath,
             Consumer<Runnable> responsePath) {
-        if (stubbed.contains(message.getClass())) {
-            return Future.succeededFuture();
-        }
         observer.accept(message);
         Promise<A> response = Promise.promise();
         Function<BusMessage<?>, Future<?>> handler = handlers.get(address);

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /**
  * The simulated network between nodes. Each direction between two nodes is a separate {@link Link}, which can delay, drop or duplicate
@@ -28,6 +29,7 @@ public final class SimNetwork {
     private boolean hasSidecars;
     private Set<String> lackedRoutes = Set.of();
     private Interceptor interceptor = (from, call, send) -> false;
+    private UnaryOperator<Wire.Call> rewrite = UnaryOperator.identity();
 
     /** Lets a test drop or delay individual calls. */
     @FunctionalInterface
@@ -88,6 +90,15 @@ public final class SimNetwork {
 
     public boolean lacksRoute(String path) {
         return lackedRoutes.contains(path);
+    }
+
+    /** Makes all later calls arrive as the function changes them. */
+    public void setRewrite(UnaryOperator<Wire.Call> newRewrite) {
+        rewrite = newRewrite;
+    }
+
+    public Wire.Call rewritten(Wire.Call call) {
+        return rewrite.apply(call);
     }
 
     public void setInterceptor(Interceptor newInterceptor) {

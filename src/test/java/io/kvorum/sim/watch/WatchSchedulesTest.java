@@ -480,15 +480,4 @@ class WatchSchedulesTest {
 
         assertThat(script.changes(follower, STEP_MILLIS)).containsExactly("put a/key=1", "expire a/key", "put a/key=2");
     }
-
-    @Test
-    void cluster_that_is_held_at_an_older_level_refuses_followers() {
-        WatchScript script = WatchScript.with("{\"cluster\":{\"maxLevel\":4}}");
-        SimFollower follower = script.newFollower(WITH_STATE);
-        follower.connect(script.node(1));
-        script.await("the refusal", () -> !follower.isConnected());
-
-        assertThat(follower.lastFailure()).contains(FailureCode.LEVEL_NOT_REACHED);
-        assertThat(script.cluster().calls("subscribe", "poll")).isZero();
-    }
 }

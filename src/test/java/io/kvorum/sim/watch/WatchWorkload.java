@@ -6,7 +6,6 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.peer.Wire;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.request.WatchRequest;
-import io.kvorum.sim.cluster.SimBuild;
 import io.kvorum.sim.cluster.SimCluster;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
@@ -137,14 +136,10 @@ public final class WatchWorkload {
         followers.forEach(SimFollower::resume);
     }
 
-    /** Returns true if it drops or delays the call. Also checks that older builds get no watch calls. */
+    /** Returns true if it drops or delays the call. */
     private boolean intercept(String from, Wire.Call call, Runnable send) {
         SimNode to = cluster.nodeAt(call.address());
         boolean isWatchCall = WATCH_CALLS.contains(call.path());
-        if (isWatchCall && to.isRunning() && to.build() != SimBuild.TODAY) {
-            cluster.reportViolation(
-                    new Violation(Promise.OLDER_BUILDS_UNDERSTAND, to.id() + " is sent " + call.path()));
-        }
         boolean isReplication = call.path().equals("/internal/replicate");
         boolean isRead = call.path().equals("/internal/fetch");
         if (isReplication && !areFaultsStopped && !cluster.isFaultFree() && chance(dropRate)) {

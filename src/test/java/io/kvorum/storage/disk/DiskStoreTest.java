@@ -24,8 +24,8 @@ import io.kvorum.testing.SimTables;
 import io.kvorum.testing.Versions;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.HybridTimestamp;
-import io.kvorum.version.Level;
 import io.kvorum.version.Record;
+import io.kvorum.version.StoredLevels;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -269,9 +269,9 @@ class DiskStoreTest {
                 .mapToObj(i -> Versions.expiring("k" + i, "a", 5, "v", 9_000))
                 .toList());
         ListedPage listed = store.list("", null, null, 1_000, 100_000, 9).get();
-        store.useLevel(Level.PROMISE_FLOOR.number());
+        store.useLevel(StoredLevels.PURGE_HORIZON - 1);
         assertThat(store.isUpgrading()).isFalse();
-        store.useLevel(Level.RETRYABLE_WRITES.number());
+        store.useLevel(StoredLevels.PURGE_HORIZON);
         store.upgradeSlice();
         table.flush();
 

@@ -65,7 +65,7 @@ public final class StoreContract {
 
     /** Upgrades the table's indexes while its records change. */
     public void upgrade() throws IOException {
-        disk.useLevel(Level.RETRYABLE_WRITES.number());
+        disk.useLevel(Level.OLDEST.number());
         while (disk.isUpgrading()) {
             IntStream.range(0, 10).forEach(i -> change());
             disk.upgradeSlice();

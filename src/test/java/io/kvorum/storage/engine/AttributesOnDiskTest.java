@@ -3,10 +3,7 @@ package io.kvorum.storage.engine;
 import static io.kvorum.testing.Futures.assertSucceeded;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.failure.FailureCode;
-import io.kvorum.failure.KvorumException;
 import io.kvorum.storage.StorageRig;
 import io.kvorum.storage.snapshot.SnapshotWriter;
 import io.kvorum.testing.FaultyDisk;
@@ -49,18 +46,6 @@ class AttributesOnDiskTest {
             assertThat(store.storedRecord(record.key())).as(record.key()).isEqualTo(record);
             assertThat(store.engine.find(record.key()).line()).isEqualTo(record.line());
         }
-    }
-
-    /** Else an older build would take the line for damage, and cut it off with all that follows. */
-    @Test
-    void they_are_refused_before_the_directory_says_that_it_may_have_them() {
-        for (Record record : RECORDS) {
-            assertThatThrownBy(() -> rig.merge(record))
-                    .isInstanceOfSatisfying(
-                            KvorumException.class, e -> assertThat(e.code()).isEqualTo(FailureCode.NOT_READY))
-                    .hasMessageContaining("level 2");
-        }
-        mergeAll();
     }
 
     @Test

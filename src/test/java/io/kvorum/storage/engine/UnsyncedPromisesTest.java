@@ -21,7 +21,6 @@ import io.kvorum.testing.Versions;
 import io.kvorum.version.Attributes;
 import io.kvorum.version.Expiry;
 import io.kvorum.version.HybridTimestamp;
-import io.kvorum.version.Level;
 import io.kvorum.version.Record;
 import io.kvorum.version.ReservedKeys;
 import io.kvorum.version.Value;
@@ -52,9 +51,7 @@ class UnsyncedPromisesTest {
 
     private void start(EngineType engine) {
         rig = StorageRig.start(new FaultyDisk(), StorageRig.settings().with(engine), new Journal());
-        while (rig.engine.metadata().level() < Level.UNSYNCED_PROMISES.number()) {
-            assertThat(rig.raiseLevel().succeeded()).isTrue();
-        }
+        assertThat(rig.raiseLevel().succeeded()).isTrue();
         startMillis = rig.clock.wallMillis();
         accept(round(KEY, -1));
         accept(round(KEY, 0));
@@ -78,7 +75,7 @@ class UnsyncedPromisesTest {
     }
 
     private PendingVote vote(PaxosMessage message) {
-        return rig.engine.acceptor().vote(message, rig.clock.wallMillis(), true);
+        return rig.engine.acceptor().vote(message, rig.clock.wallMillis());
     }
 
     private Vote accept(Record record) {

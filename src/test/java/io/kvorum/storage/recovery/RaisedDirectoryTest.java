@@ -29,11 +29,11 @@ import org.junit.jupiter.api.Test;
 class RaisedDirectoryTest {
     private static final StorageSettings TODAY = StorageRig.settings();
 
-    /** The same of a build that knows the first level only. */
+    /** The same of a build that knows the oldest level only. */
     private static final StorageSettings BEFORE = new StorageSettings(
             TODAY.nodeId(),
             TODAY.clusterName(),
-            new Build("0.1.0", Level.RELEASED),
+            new Build("0.1.0", Level.OLDEST),
             TODAY.conflicts(),
             TODAY.fsync(),
             TODAY.fsyncIntervalMillis(),
@@ -62,13 +62,13 @@ class RaisedDirectoryTest {
         assertSucceeded(rig.raiseLevel());
         rig.put("b", "2");
 
-        assertThat(content(rig, "identity.json")).contains("\"format\":2,\"raisedBy\":\"0.1.0\",\"checksum\"");
+        assertThat(content(rig, "identity.json")).contains("\"format\":8,\"raisedBy\":\"0.1.0\",\"checksum\"");
         assertThat(content(rig, "wal-1.ndjson"))
                 .contains("\"format\":1", "\"a\"")
                 .doesNotContain("\"b\"");
-        assertThat(content(rig, "wal-2.ndjson")).contains("\"format\":2", "\"b\"");
+        assertThat(content(rig, "wal-2.ndjson")).contains("\"format\":8", "\"b\"");
         rig.snapshot();
-        assertThat(content(rig, "snapshot.json")).startsWith("{\"snapshot\":2,");
+        assertThat(content(rig, "snapshot.json")).startsWith("{\"snapshot\":8,");
     }
 
     @Test
@@ -77,10 +77,10 @@ class RaisedDirectoryTest {
         rig.raiseLevel();
         rig.close();
         StorageRig closed = rig.restart(rig.disk.afterKill()).assertOpened();
-        assertThat(closed.engine.metadata().level()).isEqualTo(2);
+        assertThat(closed.engine.metadata().level()).isEqualTo(8);
 
         StorageRig killed = closed.restart(closed.disk.afterKill()).assertOpened();
-        assertThat(killed.engine.metadata().level()).isEqualTo(2);
+        assertThat(killed.engine.metadata().level()).isEqualTo(8);
         assertThat(content(killed, "identity.json")).contains("\"raisedBy\":\"0.1.0\"");
     }
 
@@ -95,9 +95,9 @@ class RaisedDirectoryTest {
         StorageRig salvaged = StorageRig.start(FaultyDisk.withFiles(files), StorageRig.salvaging(), new Journal())
                 .assertOpened();
 
-        assertThat(salvaged.engine.metadata().level()).isEqualTo(2);
+        assertThat(salvaged.engine.metadata().level()).isEqualTo(8);
         assertThat(salvaged.value("a")).isEqualTo("1");
-        assertThat(content(salvaged, "identity.json")).contains("\"format\":2");
+        assertThat(content(salvaged, "identity.json")).contains("\"format\":8");
     }
 
     @Test
@@ -113,14 +113,14 @@ class RaisedDirectoryTest {
 
         rig.disk.setCapacity(Long.MAX_VALUE);
         assertSucceeded(rig.raiseLevel());
-        assertThat(rig.engine.metadata().level()).isEqualTo(2);
+        assertThat(rig.engine.metadata().level()).isEqualTo(8);
     }
 
     @Test
     void wherever_the_power_goes_a_build_of_before_takes_the_directory_whole_or_says_what_is_wrong() {
         long seed = Seeds.seed();
         Coverage coverage = new Coverage();
-        List<Step> steps = List.of(Step.PUT, Step.RAISE, Step.PUT);
+        List<Step> steps = List.of(Step.RAISE, Step.PUT, Step.RAISE, Step.PUT);
         for (int operation = 0; ; operation++) {
             Life life = Life.until(operation, new FaultyDisk(), TODAY, steps);
             if (!life.crashed()) {
@@ -137,7 +137,7 @@ class RaisedDirectoryTest {
                 } else {
                     assertThat(older.assertOpenRefused().kind()).isEqualTo(Kind.UNKNOWN_FORMAT);
                     assertThat(older.assertOpenRefused())
-                            .hasMessageContaining("has format 2, but this version reads format 1. Run");
+                            .hasMessageContaining("has format 9, but this version reads formats 1 to 8. Run");
                     coverage.count("refused");
                 }
             }
