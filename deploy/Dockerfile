@@ -40,6 +40,7 @@ COPY --from=files --chown=65532:65532 /build/image/volumes/ /
 
 USER 65532:65532
 # No flags, which would beat what somebody sets by -e. Data go to ./data, which is the volume.
+# On this address a node starts only with accounts, or with KVORUM_ACCESS_REFUSE_OPEN=false.
 ENV KVORUM_HTTP_HOST=0.0.0.0
 # By default glibc makes eight arenas for each processor, and each keeps the memory that RocksDB has freed in it.
 ENV MALLOC_ARENA_MAX=4

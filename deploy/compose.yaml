@@ -30,6 +30,13 @@ x-node: &node
     retries: 3
     start_period: 30s
 
+x-settings: &settings
+  # The nodes have no accounts, so publish their ports on 127.0.0.1 only.
+  KVORUM_ACCESS_REFUSE_OPEN: "false"
+  # Web pages can reach 127.0.0.1 under names of their own. Add any other name by which your containers call the nodes.
+  KVORUM_HTTP_HOSTS: node1,node2,node3
+  KVORUM_STORAGE_ENGINE:
+
 services:
   node1:
     <<: *node
@@ -37,11 +44,10 @@ services:
     ports: ["127.0.0.1:8080:8080"]
     volumes: ["node1-data:/data"]
     environment:
+      <<: *settings
       KVORUM_NODE_ID: node1
       KVORUM_HTTP_ADVERTISED: node1:8080
       KVORUM_CLUSTER_PEERS: node2=node2:8080,node3=node3:8080
-      KVORUM_CLUSTER_FOUNDERS: all
-      KVORUM_STORAGE_ENGINE:
 
   node2:
     <<: *node
@@ -49,11 +55,10 @@ services:
     ports: ["127.0.0.1:8081:8080"]
     volumes: ["node2-data:/data"]
     environment:
+      <<: *settings
       KVORUM_NODE_ID: node2
       KVORUM_HTTP_ADVERTISED: node2:8080
       KVORUM_CLUSTER_PEERS: node1=node1:8080,node3=node3:8080
-      KVORUM_CLUSTER_FOUNDERS: all
-      KVORUM_STORAGE_ENGINE:
 
   node3:
     <<: *node
@@ -61,11 +66,10 @@ services:
     ports: ["127.0.0.1:8082:8080"]
     volumes: ["node3-data:/data"]
     environment:
+      <<: *settings
       KVORUM_NODE_ID: node3
       KVORUM_HTTP_ADVERTISED: node3:8080
       KVORUM_CLUSTER_PEERS: node1=node1:8080,node2=node2:8080
-      KVORUM_CLUSTER_FOUNDERS: all
-      KVORUM_STORAGE_ENGINE:
 
 volumes:
   node1-data: {name: kvorum-node1}

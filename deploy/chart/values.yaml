@@ -64,6 +64,7 @@ tls:
   # and clientAuth. For the release kv, its hosts are *.kv-kvorum-nodes.NAMESPACE.svc.cluster.local and kv-kvorum.NAMESPACE.svc.cluster.local.
   secretName: ""
 
+# Required, unless you let in everyone who can reach the pods with config.access.refuseOpen=false.
 accounts:
   # A secret with accounts.json, with admin-token for the jobs that scale, and with monitor-token for the ServiceMonitor.
   secretName: ""

@@ -37,6 +37,28 @@
   {{- end -}}
   {{- $paths = append $paths .mountPath -}}
 {{- end -}}
+{{- include "kvorum.checkAccess" . -}}
+{{- end }}
+
+{{/* Refuses what the nodes would refuse at their start because of access.refuseOpen. */}}
+{{- define "kvorum.checkAccess" -}}
+{{- $config := include "kvorum.config" . | fromJson -}}
+{{- $settings := dict
+      "KVORUM_ACCESS_ACCOUNTS_FILE" ($config.access).accountsFile
+      "KVORUM_JWT_KEYS_FILE" ($config.jwt).keysFile
+      "KVORUM_ACCESS_REQUIRED" ($config.access).required
+      "KVORUM_ACCESS_REFUSE_OPEN" ($config.access).refuseOpen -}}
+{{- range .Values.extraEnv -}}
+  {{- $_ := set $settings .name (.value | default .valueFrom) -}}
+{{- end -}}
+{{- if ne (toString $settings.KVORUM_ACCESS_REFUSE_OPEN | lower) "false" -}}
+  {{- $open := "To let in everyone who can reach the pods, set config.access.refuseOpen=false" -}}
+  {{- if not (or $settings.KVORUM_ACCESS_ACCOUNTS_FILE $settings.KVORUM_JWT_KEYS_FILE) -}}
+    {{- fail (printf "The nodes have no accounts. Set accounts.secretName, as in the manual's operate/kubernetes.md. %s" $open) -}}
+  {{- else if eq (toString $settings.KVORUM_ACCESS_REQUIRED | lower) "false" -}}
+    {{- fail (printf "The nodes would not require their accounts. Remove config.access.required. %s" $open) -}}
+  {{- end -}}
+{{- end -}}
 {{- end }}
 
 {{/* Not empty where Helm can ask the API server, which `helm template` cannot. Even a list without items has a kind. */}}

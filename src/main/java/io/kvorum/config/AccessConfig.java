@@ -6,7 +6,7 @@ package io.kvorum.config;
  * @param accountsFile default none, a file path; the accounts
  * @param clusterSecretFile default none, a file path; the secret by which nodes know each other without TLS
  * @param required default true, true or false; whether callers must prove who they are once they can
- * @param refuseOpen default false, true or false; whether the node refuses to listen beyond loopback with the door open
+ * @param refuseOpen default true, true or false; whether the node refuses to listen beyond loopback without required accounts
  * @param bus default true, true or false; whether the event bus has the addresses for applications
  */
 public record AccessConfig(
@@ -31,8 +31,8 @@ public record AccessConfig(
     static final ConfigField<Boolean> REFUSE_OPEN = ConfigField.of(
             "access.refuseOpen",
             new BooleanType(),
-            false,
-            "Whether to refuse to start if the node would accept anonymous requests on a non-loopback" + " address.");
+            true,
+            "Whether to refuse to start if the node would accept anonymous requests on a non-loopback address.");
     static final ConfigField<Boolean> BUS = ConfigField.of(
             "access.bus",
             new BooleanType(),

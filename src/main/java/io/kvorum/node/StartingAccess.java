@@ -13,20 +13,30 @@ import io.kvorum.runtime.PlainJson;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.Optional;
 
 /** The startup checks of a node's access settings, and the audit entry for its configuration. */
-final class StartingAccess {
+public final class StartingAccess {
     private StartingAccess() {}
 
     /** Enforces {@code access.refuseOpen}. Call this after the accounts are read and before the node listens. */
     static void requireShut(KvorumConfig config, AccessControl access) {
-        if (config.access().refuseOpen() && config.http().listensBeyondLoopback() && !access.refusesAnonymous()) {
-            throw new IllegalArgumentException("access.refuseOpen is true, but anonymous access is enabled on "
-                    + config.http().host() + ". "
-                    + (config.access().required()
-                            ? AccessConfig.HOW_TO_CLOSE
-                            : "Remove access.required=false from the configuration."));
+        openRefusal(config, access.hasAccounts()).ifPresent(why -> {
+            throw new IllegalArgumentException(why);
+        });
+    }
+
+    /** Why {@code access.refuseOpen} keeps the node from starting; empty if it does not. */
+    public static Optional<String> openRefusal(KvorumConfig config, boolean hasAccounts) {
+        AccessConfig access = config.access();
+        if (!access.refuseOpen() || !config.http().listensBeyondLoopback() || (hasAccounts && access.required())) {
+            return Optional.empty();
         }
+        return Optional.of("http.host is " + config.http().host()
+                + " and anonymous access is on, so anyone who can reach the node could read and change everything. "
+                + (hasAccounts ? "To require authentication, remove access.required=false." : AccessConfig.HOW_TO_CLOSE)
+                + " To allow anonymous access on a trusted network, set access.refuseOpen=false"
+                + " (KVORUM_ACCESS_REFUSE_OPEN=false).");
     }
 
     /** Refuses to start without accounts if the node has required them before. Call this before the node listens. */

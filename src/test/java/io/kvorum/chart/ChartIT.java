@@ -222,7 +222,7 @@ class ChartIT {
     @Test
     void volumes_grow_as_the_refusal_says_and_are_not_left_behind_by_a_smaller_install() throws IOException {
         try (Release release = open("volumes")) {
-            String upgrade = "helm upgrade --install kv deploy/chart --set=replicas=5";
+            String upgrade = "helm upgrade --install kv deploy/chart --set=" + Release.OPEN + ",replicas=5";
             release.run(upgrade, "--set=storage.size=1.5Gi").succeeded();
             release.run(upgrade, "--set=storage.size=1.5Gi", "--dry-run=server").succeeded();
             Awaitility.await().atMost(ControlPlane.PATIENCE).until(() -> release.get("", "pods/kv-kvorum-0")
@@ -239,7 +239,9 @@ class ChartIT {
             release.run(upgrade, "--force-conflicts").succeeded();
 
             release.run("helm uninstall kv").succeeded();
-            assertThat(release.run("helm install kv deploy/chart").failed()).contains("Install with replicas=5 first");
+            assertThat(release.run("helm install kv deploy/chart --set=" + Release.OPEN)
+                            .failed())
+                    .contains("Install with replicas=5 first");
             release.run(upgrade).succeeded();
         }
     }
@@ -248,7 +250,8 @@ class ChartIT {
     void an_upgrade_that_would_stop_a_second_pod_is_refused_and_the_refusal_says_how_to_repair() throws IOException {
         try (Release release = open("repair")) {
             MarkedPods pods = new MarkedPods(plane, release);
-            String upgrade = "helm upgrade --install kv deploy/chart --set=config.quorum.timeoutMs=";
+            String upgrade =
+                    "helm upgrade --install kv deploy/chart --set=" + Release.OPEN + ",config.quorum.timeoutMs=";
             release.run(upgrade + 1000).succeeded();
             pods.markAll(true, false, true);
 

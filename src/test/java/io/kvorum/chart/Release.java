@@ -23,7 +23,10 @@ final class Release implements AutoCloseable {
     /** All pods share the processors of one machine, and no request is to fail merely because others start. */
     private static final String PATIENT = "config.quorum.timeoutMs=15000,config.quorum.peerTimeoutMs=10000";
 
-    private final String values = "--set=" + PATIENT + ",config.log.requests=errors,port=" + FreePorts.allocateRange(1);
+    static final String OPEN = "config.access.refuseOpen=false";
+
+    private final String values =
+            "--set=" + PATIENT + "," + OPEN + ",config.log.requests=errors,port=" + FreePorts.allocateRange(1);
     private final ControlPlane plane;
     private final String namespace;
     private final Containers containers;

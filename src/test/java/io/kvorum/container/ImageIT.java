@@ -1,6 +1,7 @@
 package io.kvorum.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import io.kvorum.testing.NeedsPosix;
@@ -15,6 +16,7 @@ import java.util.jar.Manifest;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.testcontainers.containers.ContainerLaunchException;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.startupcheck.OneShotStartupCheckStrategy;
 import org.testcontainers.images.builder.Transferable;
@@ -24,6 +26,8 @@ import org.testcontainers.images.builder.Transferable;
 @Tag("medium")
 class ImageIT {
     private static final Duration LONGEST = Duration.ofMinutes(1);
+
+    private static final String REFUSE_OPEN = "KVORUM_ACCESS_REFUSE_OPEN";
 
     @BeforeAll
     static void buildImage() {
@@ -51,12 +55,22 @@ class ImageIT {
     }
 
     @Test
+    void without_accounts_a_node_starts_only_if_somebody_opens_it() {
+        try (GenericContainer<?> container = new GenericContainer<>(DockerEngine.IMAGE)) {
+            container.withStartupCheckStrategy(new OneShotStartupCheckStrategy().withTimeout(LONGEST));
+            container.withCommand("server", "--stop-when-ready");
+            assertThatThrownBy(container::start).isInstanceOf(ContainerLaunchException.class);
+            assertThat(container.getLogs()).contains("access.accountsFile", REFUSE_OPEN + "=false");
+        }
+    }
+
+    @Test
     void epoll_and_rocksdb_need_no_place_to_unpack_a_library() {
         try (GenericContainer<?> container = new GenericContainer<>(DockerEngine.IMAGE)) {
             container.withStartupCheckStrategy(new OneShotStartupCheckStrategy().withTimeout(LONGEST));
             container.withCreateContainerCmdModifier(
                     command -> Objects.requireNonNull(command.getHostConfig()).withReadonlyRootfs(true));
-            container.withEnv("KVORUM_STORAGE_ENGINE", "disk");
+            container.withEnv("KVORUM_STORAGE_ENGINE", "disk").withEnv(REFUSE_OPEN, "false");
             container.withCommand(
                     "server", "--stop-when-ready", "--data-dir", "/data", "--set", "http.transport=epoll");
             container.start();
@@ -92,7 +106,7 @@ class ImageIT {
             container.withStartupCheckStrategy(new OneShotStartupCheckStrategy().withTimeout(LONGEST));
             container.withCopyToContainer(Transferable.of(agentJar()), "/agent.jar");
             container.withEnv("JAVA_TOOL_OPTIONS", "-javaagent:/agent.jar -Dcom.sun.management.jmxremote");
-            container.withCommand("server", "--stop-when-ready");
+            container.withEnv(REFUSE_OPEN, "false").withCommand("server", "--stop-when-ready");
             container.start();
             assertThat(container.getLogs()).contains("module java.sql", "module jdk.httpserver", "is ready");
         }
@@ -103,7 +117,7 @@ class ImageIT {
         try (GenericContainer<?> container = new GenericContainer<>(DockerEngine.IMAGE)) {
             container.withStartupCheckStrategy(new OneShotStartupCheckStrategy().withTimeout(LONGEST));
             container.withCreateContainerCmdModifier(command -> command.withUser("1000710000:4711"));
-            container.withCommand("server", "--stop-when-ready");
+            container.withEnv(REFUSE_OPEN, "false").withCommand("server", "--stop-when-ready");
             container.start();
             assertThat(container.getCurrentContainerInfo().getState().getExitCodeLong())
                     .isZero();

@@ -37,6 +37,7 @@ final class NodeContainer extends GenericContainer<NodeContainer> {
         withLabels(labels);
         withExposedPorts(PORT);
         withEnv("KVORUM_HTTP_ADVERTISED", id + ":" + PORT);
+        withEnv("KVORUM_ACCESS_REFUSE_OPEN", "false");
         // Short lives: what a compiler does for long ones only costs.
         withEnv("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1");
         withCommand(

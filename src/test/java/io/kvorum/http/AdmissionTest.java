@@ -137,7 +137,7 @@ class AdmissionTest {
             }
             try (RawHttp node = api.connect()) {
                 node.write(
-                        "POST /internal/replicate HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nX-Kvorum-Cluster: kvorum\r\n"
+                        "POST /internal/replicate HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nX-Kvorum-Cluster: kvorum\r\n"
                                 + "Expect: 100-continue\r\nContent-Length: " + LARGE_BYTES + "\r\n\r\n");
                 assertThat(node.read().status()).isEqualTo(100);
             }
@@ -148,8 +148,8 @@ class AdmissionTest {
     }
 
     private static String announced(int bytes) {
-        return "PUT /kv/a?timeoutMs=30000 HTTP/1.1\r\nHost: x\r\nContent-Type: text/plain\r\nContent-Length: " + bytes
-                + "\r\n\r\n";
+        return "PUT /kv/a?timeoutMs=30000 HTTP/1.1\r\nHost: localhost\r\nContent-Type: text/plain\r\nContent-Length: "
+                + bytes + "\r\n\r\n";
     }
 
     private static ApiFixture closingSilentConnectionsSoon() {
@@ -198,7 +198,7 @@ class AdmissionTest {
     void a_body_that_does_not_come_gives_back_its_place_and_its_memory_and_ends_the_connection() {
         try (ApiFixture api = closingSilentConnectionsSoon();
                 RawHttp half = api.connect()) {
-            half.write("PUT /kv/a HTTP/1.1\r\nHost: x\r\nContent-Type: text/plain\r\n"
+            half.write("PUT /kv/a HTTP/1.1\r\nHost: localhost\r\nContent-Type: text/plain\r\n"
                     + "Content-Length: 100000\r\n\r\nhalf");
             await().until(() -> api.admission.requests() == 1);
             api.clock.resume();
@@ -222,7 +222,7 @@ class AdmissionTest {
                 RawHttp slow = api.connect()) {
             api.coordinator = message -> Future.succeededFuture(ApiFixture.written("a", ApiFixture.text("slow")));
 
-            slow.write("PUT /kv/a?timeoutMs=30000 HTTP/1.1\r\nHost: x\r\nContent-Type: text/plain\r\n"
+            slow.write("PUT /kv/a?timeoutMs=30000 HTTP/1.1\r\nHost: localhost\r\nContent-Type: text/plain\r\n"
                     + "Content-Length: 4\r\n\r\nsl");
             await().until(() -> api.admission.requests() == 1);
             api.clock.step(200);

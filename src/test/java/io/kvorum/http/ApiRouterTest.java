@@ -107,7 +107,7 @@ class ApiRouterTest {
     @Test
     void a_request_line_that_is_too_long_is_414() {
         try (RawHttp http = api.connect()) {
-            http.write("GET /kv/" + "a".repeat(9000) + " HTTP/1.1\r\nHost: x\r\n\r\n");
+            http.write("GET /kv/" + "a".repeat(9000) + " HTTP/1.1\r\nHost: localhost\r\n\r\n");
             assertProblem(http.read(), 414, "uri_too_long");
             assertThat(http.isClosedByServer()).isTrue();
         }
@@ -116,7 +116,7 @@ class ApiRouterTest {
     @Test
     void headers_that_are_too_large_are_431() {
         try (RawHttp http = api.connect()) {
-            http.write("GET /kv/a HTTP/1.1\r\nHost: x\r\nX-Big: " + "a".repeat(3000) + "\r\n\r\n");
+            http.write("GET /kv/a HTTP/1.1\r\nHost: localhost\r\nX-Big: " + "a".repeat(3000) + "\r\n\r\n");
             assertProblem(http.read(), 431, "headers_too_large");
             assertThat(http.isClosedByServer()).isTrue();
         }
@@ -127,9 +127,9 @@ class ApiRouterTest {
             strings = {
                 "nonsense\r\n\r\n",
                 "GET /kv/a HTTP/1.1\r\nno colon here\r\n\r\n",
-                "PUT /kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 1, 2\r\n\r\na",
-                "PUT /kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: -1\r\n\r\n",
-                "PUT /kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: many\r\n\r\n",
+                "PUT /kv/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1, 2\r\n\r\na",
+                "PUT /kv/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: -1\r\n\r\n",
+                "PUT /kv/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: many\r\n\r\n",
             })
     void what_is_no_http_is_400_in_problem_json(String request) {
         try (RawHttp http = api.connect()) {
@@ -144,7 +144,7 @@ class ApiRouterTest {
         api.asked.clear();
         try (RawHttp http = api.connect()) {
             http.write(
-                    "PUT /kv/a HTTP/1.1\r\nHost: x\r\nContent-Type: text/plain\r\nTransfer-Encoding: chunked\r\n\r\n");
+                    "PUT /kv/a HTTP/1.1\r\nHost: localhost\r\nContent-Type: text/plain\r\nTransfer-Encoding: chunked\r\n\r\n");
             http.write("zz\r\nhello\r\n0\r\n\r\n");
             assertProblem(http.read(), 400, "invalid_request");
             assertThat(http.isClosedByServer()).isTrue();
@@ -152,7 +152,7 @@ class ApiRouterTest {
         assertThat(api.asked).isEmpty();
     }
 
-    private static final String NEXT = "GET /health/live HTTP/1.1\r\nHost: x\r\n\r\n";
+    private static final String NEXT = "GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n";
 
     /** On each route, before a body is read; what comes behind it may be the rest of it, or a request that somebody hid there. */
     @ParameterizedTest
@@ -175,7 +175,7 @@ class ApiRouterTest {
         api.asked.clear();
         for (String target : List.of("PUT /kv/a", "POST /internal/replicate", "GET /health", "POST /nope")) {
             try (RawHttp http = api.connect()) {
-                http.write(target + " HTTP/1.1\r\nHost: x\r\nContent-Type: text/plain\r\n"
+                http.write(target + " HTTP/1.1\r\nHost: localhost\r\nContent-Type: text/plain\r\n"
                         + headers.replace("; ", "\r\n") + "\r\n\r\n4\r\nbody\r\n0\r\n\r\n" + NEXT);
                 RawHttp.Response answer = http.read();
                 assertProblem(answer, status, code);
@@ -189,8 +189,9 @@ class ApiRouterTest {
     @Test
     void chunked_is_known_in_any_letter_case() {
         try (RawHttp http = api.connect()) {
-            http.write("POST /nope HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: CHUNKED\r\n\r\n4\r\nbody\r\n0\r\n\r\n"
-                    + NEXT);
+            http.write(
+                    "POST /nope HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: CHUNKED\r\n\r\n4\r\nbody\r\n0\r\n\r\n"
+                            + NEXT);
             assertProblem(http.read(), 404, "no_such_route");
             assertThat(http.read().status()).isEqualTo(200);
         }
@@ -201,7 +202,7 @@ class ApiRouterTest {
         try (RawHttp http = api.connect()) {
             StringBuilder requests = new StringBuilder();
             for (int i = 0; i < 20; i++) {
-                requests.append("GET /kv/a HTTP/1.1\r\nHost: x\r\nX-Request-Id: r")
+                requests.append("GET /kv/a HTTP/1.1\r\nHost: localhost\r\nX-Request-Id: r")
                         .append(i)
                         .append("\r\n\r\n");
             }
@@ -238,7 +239,7 @@ class ApiRouterTest {
     void a_chunked_body_over_the_limit_is_refused_while_it_comes() {
         try (RawHttp http = api.connect()) {
             http.write(
-                    "PUT /kv/a HTTP/1.1\r\nHost: x\r\nContent-Type: text/plain\r\nTransfer-Encoding: chunked\r\n\r\n");
+                    "PUT /kv/a HTTP/1.1\r\nHost: localhost\r\nContent-Type: text/plain\r\nTransfer-Encoding: chunked\r\n\r\n");
             String chunk = "10000\r\n" + "a".repeat(0x10000) + "\r\n";
             for (int i = 0; i < 40; i++) {
                 http.write(chunk);
@@ -250,13 +251,14 @@ class ApiRouterTest {
     @Test
     void a_client_that_waits_for_100_continue_gets_it_when_its_body_is_welcome() {
         try (RawHttp http = api.connect()) {
-            http.write("PUT /kv/a HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 5\r\n\r\n");
+            http.write("PUT /kv/a HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\nContent-Length: 5\r\n\r\n");
             assertThat(http.read().status()).isEqualTo(100);
             http.write("oops!");
             assertProblem(http.read(), 400, "invalid_request");
         }
         try (RawHttp http = api.connect()) {
-            http.write("PUT /kv/a HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 999999999\r\n\r\n");
+            http.write(
+                    "PUT /kv/a HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\nContent-Length: 999999999\r\n\r\n");
             assertProblem(http.read(), 413, "too_large");
         }
     }
@@ -274,7 +276,7 @@ class ApiRouterTest {
     void a_client_that_leaves_in_the_middle_of_its_body_leaves_no_trace() {
         for (int i = 0; i < 5; i++) {
             try (RawHttp http = api.connect()) {
-                http.write("PUT /kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 100\r\n\r\n{\"value\":");
+                http.write("PUT /kv/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 100\r\n\r\n{\"value\":");
             }
         }
         org.awaitility.Awaitility.await().untilAsserted(() -> {

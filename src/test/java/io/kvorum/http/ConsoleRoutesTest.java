@@ -26,7 +26,7 @@ class ConsoleRoutesTest {
 
     @BeforeAll
     static void serve() {
-        open = ApiFixture.serving("http.advertised=node1.internal:80");
+        open = ApiFixture.serving();
     }
 
     @AfterAll
@@ -149,19 +149,21 @@ class ConsoleRoutesTest {
     }
 
     @Test
-    void an_open_node_serves_the_console_under_its_own_names_only_and_the_api_under_any() {
-        assertThat(List.of("localhost:1", "LOCALHOST.", "10.1.2.3", "[::1]:80", "node1.internal"))
-                .allMatch(host -> under(open, host, "/console/").status() == 200);
-        assertThat(List.of("/console/", "/console/lib/preact.js"))
-                .allSatisfy(path -> assertProblem(
-                        under(open, "kv.example", path),
-                        403,
-                        "foreign_host",
-                        "kv.example",
-                        "http.hosts",
-                        "accounts",
-                        "proxy_set_header Host $host"));
-        assertThat(under(open, "kv.example", "/internal/ping").status()).isEqualTo(204);
+    void a_node_that_is_open_to_the_network_serves_the_console_under_its_own_names_only_and_the_api_under_any() {
+        try (ApiFixture api = ApiFixture.serving("http.host=0.0.0.0", "http.advertised=node1.internal:80")) {
+            assertThat(List.of("localhost:1", "LOCALHOST.", "10.1.2.3", "[::1]:80", "node1.internal"))
+                    .allMatch(host -> under(api, host, "/console/").status() == 200);
+            assertThat(List.of("/console/", "/console/lib/preact.js"))
+                    .allSatisfy(path -> assertProblem(
+                            under(api, "kv.example", path),
+                            403,
+                            "foreign_host",
+                            "kv.example",
+                            "http.hosts",
+                            "accounts",
+                            "proxy_set_header Host $host"));
+            assertThat(under(api, "kv.example", "/internal/ping").status()).isEqualTo(204);
+        }
     }
 
     @Test
@@ -172,7 +174,7 @@ class ConsoleRoutesTest {
                 ApiFixture optional = ApiFixture.serving(accounts.setting(), "access.required=false");
                 ApiFixture listed = ApiFixture.serving(accounts.setting(), "http.hosts=other.example")) {
             assertThat(under(required, "kv.example", "/console/").status()).isEqualTo(200);
-            assertProblem(under(optional, "kv.example", "/console/"), 403, "foreign_host", "enable accounts");
+            assertProblem(under(optional, "kv.example", "/console/"), 403, "foreign_host", "add it to http.hosts");
             assertProblem(under(listed, "kv.example", "/console/"), 403, "foreign_host", "add it to http.hosts");
         }
     }

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.StorageMessages;
+import io.kvorum.cluster.Member;
+import io.kvorum.cluster.Topology;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.testing.NeedsLoopbackAliases;
 import io.kvorum.testing.RawHttp;
@@ -47,6 +49,29 @@ class GuardTest {
             assertThat(List.of("evil.example", "kv.example.com.evil.example", "127.0.0.1.evil.example"))
                     .allMatch(host -> under(api, host, "/internal/ping") == 403 && under(api, host, "/kv/k") == 403);
             assertThat(under(api, "balancer.example", "/health/ready")).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void a_node_on_loopback_without_accounts_refuses_other_names_except_for_probes() {
+        try (ApiFixture api = ApiFixture.serving()) {
+            assertThat(List.of("/kv/k", "/kv", "/internal/fetch/k", "/cluster/explain/k", "/metrics", "/console/"))
+                    .allMatch(path -> under(api, "localhost.page.example:8080", path) == 403);
+            assertThat(under(api, "localhost.page.example:8080", "/health/ready"))
+                    .isEqualTo(200);
+            assertThat(List.of("localhost:8080", "127.0.0.1:8080", "[::1]:8080"))
+                    .allMatch(host -> under(api, host, "/internal/ping") == 204);
+        }
+    }
+
+    @Test
+    void a_node_on_loopback_answers_under_the_names_of_its_seeds_and_its_member_list() {
+        try (ApiFixture api = ApiFixture.serving("cluster.peers=node2=laptop:8081", "cluster.join=seed:8082")) {
+            api.topology = Topology.initial(List.of(new Member("node1", "KV1.test:8080")));
+
+            assertThat(List.of("laptop:8080", "seed", "kv1.test:8080"))
+                    .allMatch(host -> under(api, host, "/internal/ping") == 204);
+            assertThat(under(api, "kv2.test:8080", "/internal/ping")).isEqualTo(403);
         }
     }
 

@@ -37,6 +37,7 @@ final class NemesisCluster extends Cluster {
         for (LocalNode node : nodes()) {
             node.use(node.jvm().withWrapper(network.inside(node.number())))
                     .option("--data-dir", data(node.number()))
+                    .set("access.refuseOpen=false")
                     .set(TestLoops.setting(node.id()), "storage.engine=" + engine(node.number(), smallDiskNode));
         }
     }

@@ -241,11 +241,10 @@ class AccountNodesTest {
 
     @Test
     void a_node_does_not_start_with_the_door_other_than_it_was_told() {
-        assertThatThrownBy(() -> nodes.with("http.host=0.0.0.0", "access.refuseOpen=true")
-                        .startWithoutAwaitingPeers("node1"))
-                .hasMessageContaining("kvorum token create");
-        assertThatThrownBy(() -> start("http.host=0.0.0.0", "access.refuseOpen=true", "access.required=false"))
-                .hasMessageContaining("Remove access.required");
+        assertThatThrownBy(() -> nodes.with("http.host=0.0.0.0").startWithoutAwaitingPeers("node1"))
+                .hasMessageContainingAll("kvorum token create", "access.refuseOpen=false");
+        assertThatThrownBy(() -> start("http.host=0.0.0.0", "access.required=false"))
+                .hasMessageContainingAll("remove access.required", "access.refuseOpen=false");
         assertThatThrownBy(() -> start("access.accountsFile=" + directory.resolve("missing")))
                 .hasMessageContaining("no such file");
         assertThatThrownBy(() -> start(

@@ -81,6 +81,7 @@ class DualStackNodesTest {
                 "http.host=" + host,
                 "http.port=" + advertised.substring(advertised.lastIndexOf(':') + 1),
                 "http.advertised=" + advertised,
+                "access.refuseOpen=false",
                 "quorum.n=3",
                 cluster));
         nodes.add(Node.start(vertx, Configs.of(settings.toArray(String[]::new)), false));

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.kvorum.config.ConfigLoader;
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.node.StartingAccess;
 import io.kvorum.testing.GeneratedCertificates;
 import io.kvorum.testing.NeedsPosix;
 import io.kvorum.testing.NodeApi;
@@ -18,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -37,8 +41,15 @@ class ChangeOverIT {
     private Path directory;
 
     /** As the page has them for node1. The deadlines are so long that on a busy machine none decides. */
-    private final Map<String, String> settings = new TreeMap<>(
-            Map.of("quorum.timeoutMs", "15000", "quorum.peerTimeoutMs", "10000", "log.requests", "errors"));
+    private final Map<String, String> settings = new TreeMap<>(Map.of(
+            "quorum.timeoutMs",
+            "15000",
+            "quorum.peerTimeoutMs",
+            "10000",
+            "log.requests",
+            "errors",
+            "access.refuseOpen",
+            "false"));
 
     private List<LocalNode> nodes;
     private List<NodeApi> plain;
@@ -113,6 +124,7 @@ class ChangeOverIT {
     }
 
     private void assertDoorIsShut() throws IOException {
+        assertThat(settings).doesNotContainKey("access.refuseOpen");
         for (NodeApi shop : called) {
             NodeApi nobody = shop.withToken(null);
             assertThat(nobody.put("shop/0/0", "mine").status()).isEqualTo(401);
@@ -164,6 +176,7 @@ class ChangeOverIT {
             for (ManualStep.Block block : step.blocks()) {
                 if (block.language().equals("diff")) {
                     block.lines().forEach(this::change);
+                    assertWouldStartOnTheNetwork();
                     restartOneByOne();
                 } else {
                     for (String line : block.lines()) {
@@ -201,6 +214,12 @@ class ChangeOverIT {
         } else if (!setting[0].startsWith("tls.") || Files.exists(certificates.directory())) {
             settings.put(setting[0], setting[1]);
         }
+    }
+
+    /** These nodes listen on loopback, where they may always be open. Those of the page do not. */
+    private void assertWouldStartOnTheNetwork() {
+        KvorumConfig config = ConfigLoader.load(Optional.empty(), Map.of("KVORUM_HTTP_HOST", "0.0.0.0"), settings);
+        assertThat(StartingAccess.openRefusal(config, config.namesAccounts())).isEmpty();
     }
 
     private void restartOneByOne() throws IOException {

@@ -42,6 +42,8 @@ final class SystemdMachine implements AutoCloseable {
             return isId ? "node" + (rotated + 1) : "localhost:" + ports.get(rotated);
         });
         JsonObject settings = new JsonObject(local(own)).mergeIn(overrides, true);
+        // The runbook's commands are those for a cluster without accounts.
+        settings.remove("access");
         settings.getJsonObject("http").put("host", "127.0.0.1").put("port", ports.get(index));
         Files.writeString(Files.createDirectories(root.resolve("etc/kvorum")).resolve("node.json"), settings.encode());
     }

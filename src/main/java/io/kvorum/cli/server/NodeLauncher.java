@@ -14,6 +14,7 @@ import io.kvorum.config.SocketTransport;
 import io.kvorum.failure.FailureCode.Exit;
 import io.kvorum.node.EventLoops;
 import io.kvorum.node.Node;
+import io.kvorum.node.StartingAccess;
 import io.kvorum.node.settings.ConfigFile;
 import io.kvorum.node.settings.NodeTimers;
 import io.kvorum.runtime.HeapGuard;
@@ -34,6 +35,7 @@ import java.nio.file.Files;
 import java.security.Security;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -71,6 +73,13 @@ public final class NodeLauncher implements ServerLauncher {
             return Exit.USAGE;
         }
         KvorumConfig config = loaded.config();
+        // The node checks again once it has read the accounts, but --check-config starts no node.
+        Optional<String> refusal = StartingAccess.openRefusal(config, config.namesAccounts());
+        if (refusal.isPresent()) {
+            err.println("kvorum: " + refusal.get());
+            err.flush();
+            return Exit.USAGE;
+        }
         List<String> jvmWarnings = JvmWarnings.ofThisJvm(args.env());
         if (args.checkConfig()) {
             loaded.overridden().forEach(value -> err.println("kvorum: note: " + value));

@@ -1,6 +1,9 @@
 package io.kvorum.http.guard;
 
+import io.kvorum.cluster.Member;
+import io.kvorum.cluster.Topology;
 import io.kvorum.config.HttpConfig;
+import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.netty.util.NetUtil;
@@ -8,13 +11,15 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * The defenses against web pages that try to reach the node through a visitor's browser. Pages from
- * {@code http.origins} are allowed. Immutable.
+ * {@code http.origins} are allowed.
  */
 public final class BrowserPolicy {
     private static final String PREFLIGHT_MAX_AGE_SECONDS = "600";
@@ -23,21 +28,32 @@ public final class BrowserPolicy {
     private static final String PROXY_ADVICE =
             ". Proxies must forward the original Host header (in nginx, use proxy_set_header Host $host)";
 
-    /** The node's own names, with those of {@code http.hosts}. */
+    /** The names in the node's settings: its own, its seeds' and those of {@code http.hosts}. */
     private final Set<String> hosts;
 
-    /** Whether {@code http.hosts} is set, which turns on the host check for the API. */
     private final boolean listsHosts;
-
+    private final boolean isOnLoopback;
+    private final Supplier<Topology> topology;
     private final Set<String> origins;
 
-    BrowserPolicy(HttpConfig config) {
-        String own = config.advertisedAddress();
-        hosts = Stream.concat(config.hosts().stream(), Stream.of("localhost", own.substring(0, own.lastIndexOf(':'))))
-                .map(BrowserPolicy::normalizeHost)
+    /** @param topology the current topology; null until the node knows it */
+    BrowserPolicy(KvorumConfig config, Supplier<Topology> topology) {
+        HttpConfig http = config.http();
+        Stream<String> addresses = Stream.concat(
+                Stream.of(http.advertisedAddress(), config.cluster().join()).filter(Objects::nonNull),
+                config.cluster().peers().stream().map(Member::address));
+        this.hosts = Stream.of(Stream.of("localhost"), http.hosts().stream(), addresses.map(BrowserPolicy::hostOf))
+                .flatMap(names -> names.map(BrowserPolicy::normalizeHost))
                 .collect(Collectors.toUnmodifiableSet());
-        listsHosts = !config.hosts().isEmpty();
-        origins = config.origins().stream().map(BrowserPolicy::normalizeOrigin).collect(Collectors.toUnmodifiableSet());
+        this.listsHosts = !http.hosts().isEmpty();
+        this.isOnLoopback = !http.listensBeyondLoopback();
+        this.topology = topology;
+        this.origins =
+                http.origins().stream().map(BrowserPolicy::normalizeOrigin).collect(Collectors.toUnmodifiableSet());
+    }
+
+    private static String hostOf(String address) {
+        return address.substring(0, address.lastIndexOf(':'));
     }
 
     private static String normalizeHost(String name) {
@@ -51,12 +67,14 @@ public final class BrowserPolicy {
     }
 
     /**
-     * Refuses a foreign host name if {@code http.hosts} is set, to prevent DNS rebinding. A browser treats a page whose
-     * host name has been pointed at this node as one of the node's own pages, and only the name gives it away. An IP
-     * address cannot be rebound.
+     * Refuses a foreign host name, to prevent DNS rebinding. A browser treats a page whose host name has been pointed at
+     * this node as one of the node's own pages, and only the name gives it away. An IP address cannot be rebound.
+     *
+     * <p>Without {@code http.hosts}, only a node that loopback alone protects checks the name. Other nodes cannot know
+     * the names of the services and load balancers in front of them.
      */
-    void requireHost(HttpServerRequest request) {
-        if (listsHosts && hasForeignHost(request)) {
+    void requireHost(HttpServerRequest request, boolean allowsAnonymous) {
+        if ((listsHosts || (isOnLoopback && allowsAnonymous)) && hasForeignHost(request)) {
             throw new KvorumException(
                     FailureCode.FOREIGN_HOST,
                     "The node does not serve the host name "
@@ -84,9 +102,18 @@ public final class BrowserPolicy {
             return false;
         }
         String host = request.authority().host();
-        return !hosts.contains(normalizeHost(host))
+        String name = normalizeHost(host);
+        return !hosts.contains(name)
                 && !NetUtil.isValidIpV4Address(host)
-                && !NetUtil.isValidIpV6Address(host);
+                && !NetUtil.isValidIpV6Address(host)
+                && !isInMemberList(name);
+    }
+
+    private boolean isInMemberList(String name) {
+        Topology members = topology.get();
+        return members != null
+                && members.nodes().stream()
+                        .anyMatch(node -> normalizeHost(hostOf(node.address())).equals(name));
     }
 
     /** Whether the request comes from a page whose origin is in {@code http.origins}. */

@@ -39,7 +39,7 @@ public final class Guard {
         this.control = control;
         this.tls = config.tls().mode();
         this.clock = clock;
-        this.pages = new BrowserPolicy(config.http());
+        this.pages = new BrowserPolicy(config, topology);
         this.authenticator = new Authenticator(control, clock);
         this.members = new MemberAuthorization(config.node().id(), topology, control.handovers());
         this.proof = new NodeProof(control, config.tls().nodeCommonName(), topology);
@@ -63,7 +63,7 @@ public final class Guard {
         if (tls == TlsMode.OPTIONAL && TlsState.of(request.connection()) == null) {
             control.countPlain();
         }
-        pages.requireHost(request);
+        pages.requireHost(request, !control.refusesAnonymous());
     }
 
     /**

@@ -23,6 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeLauncherTest {
     private final StringWriter out = new StringWriter();
@@ -42,6 +44,22 @@ class NodeLauncherTest {
                 .contains("the node was not started");
         assertThat(check("0")).isEqualTo(Exit.OK);
         assertThat(out.toString()).contains("The configuration is valid");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"http.port, 8080, false", "access.refuseOpen, false, true", "access.accountsFile, accounts.json, true"})
+    void the_check_refuses_a_node_that_nobody_has_opened_to_the_network(String path, String value, boolean isValid) {
+        ServerArgs args = new ServerArgs(
+                Optional.empty(),
+                new TreeMap<>(Map.of(path, value)),
+                false,
+                true,
+                false,
+                Map.of("KVORUM_HTTP_HOST", "0.0.0.0"));
+
+        assertThat(new NodeLauncher(new PrintWriter(out), new PrintWriter(err)).run(args))
+                .isEqualTo(isValid ? Exit.OK : Exit.USAGE);
+        assertThat(err.toString().contains("set access.refuseOpen=false")).isEqualTo(!isValid);
     }
 
     @Test

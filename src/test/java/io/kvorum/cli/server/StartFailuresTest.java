@@ -54,7 +54,11 @@ class StartFailuresTest {
             AtomicReference<Throwable> failure = new AtomicReference<>();
             await(Node.start(
                             vertx,
-                            Configs.of("http.host=" + host, "http.port=" + port, "node.dataDir=" + directory),
+                            Configs.of(
+                                    "http.host=" + host,
+                                    "http.port=" + port,
+                                    "node.dataDir=" + directory,
+                                    "access.refuseOpen=false"),
                             false)
                     .otherwise(refusal -> {
                         failure.set(refusal);

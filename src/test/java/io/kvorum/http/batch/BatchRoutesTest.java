@@ -320,7 +320,8 @@ class BatchRoutesTest {
     }
 
     private static String opened() {
-        return "POST /kv HTTP/1.1\r\nHost: x\r\nContent-Type: " + LINES + "\r\nTransfer-Encoding: chunked\r\n\r\n";
+        return "POST /kv HTTP/1.1\r\nHost: localhost\r\nContent-Type: " + LINES
+                + "\r\nTransfer-Encoding: chunked\r\n\r\n";
     }
 
     @Test
@@ -335,7 +336,7 @@ class BatchRoutesTest {
                     .isEqualTo("1");
             client.write("0\r\n\r\n");
             assertThat(client.readChunk()).isEmpty();
-            client.write("GET /health/live HTTP/1.1\r\nHost: x\r\n\r\n");
+            client.write("GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n");
             assertThat(client.read().status()).isEqualTo(200);
         }
     }

@@ -90,8 +90,8 @@ class ReservedConnectionsTest {
     void what_was_sent_behind_a_refused_request_is_not_carried_out() {
         full(LONG);
         try (RawHttp client = api.connect()) {
-            String both = "GET /kv/a HTTP/1.1\r\nHost: x\r\n\r\n"
-                    + "POST /internal/topology HTTP/1.1\r\nHost: x\r\nX-Kvorum-Cluster: kvorum\r\nContent-Length: 2\r\n\r\n{}";
+            String both = "GET /kv/a HTTP/1.1\r\nHost: localhost\r\n\r\n"
+                    + "POST /internal/topology HTTP/1.1\r\nHost: localhost\r\nX-Kvorum-Cluster: kvorum\r\nContent-Length: 2\r\n\r\n{}";
             client.write(both);
             assertThat(client.read().status()).isEqualTo(503);
             assertThat(client.isClosedByServer()).isTrue();
@@ -102,7 +102,7 @@ class ReservedConnectionsTest {
     @Test
     void whoever_asks_for_nothing_or_does_not_come_to_an_end_is_hung_up_on_soon() {
         full(SHORT);
-        String half = "PUT /kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 100\r\n\r\n{";
+        String half = "PUT /kv/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 100\r\n\r\n{";
         for (String sent : List.of("", "GET /inter", half)) {
             api.clock.pause();
             try (RawHttp slow = api.connect()) {
