@@ -18,8 +18,8 @@ function resaved(text, from = '', to = '') {
   return page.evaluate(async ([text, from, to]) => {
     const { contentOf, draftOf } = await import('/console/keys/draft.js');
     const draft = draftOf({ kind: 'text', text, bytes: new TextEncoder().encode(text) });
-    const { body, raw } = contentOf({ ...draft, text: draft.text.replace(from, to) });
-    return raw ? body.text() : JSON.parse(body).value;
+    const { value, valueBase64 } = JSON.parse((await contentOf({ ...draft, text: draft.text.replace(from, to) })).body);
+    return value ?? atob(valueBase64);
   }, [text, from, to]);
 }
 
@@ -71,7 +71,7 @@ describe('the logic of the console', () => {
   });
 
   it('does not turn a typo into another valid document', async () => {
-    assert.equal(await resaved('[1,2]', ',', ''), '[\n  1\n  2\n]');
+    await assert.rejects(resaved('[1,2]', ',', ''), /Correct it/);
   });
 
   it('spells out what cannot be seen in a key', async () => {

@@ -26,6 +26,12 @@ async function save(page, text) {
   await shows(page, 'Saved.');
 }
 
+/** The value and its type, without what changes with each write. */
+async function storedAs(key) {
+  const { value, valueBase64, contentType } = JSON.parse(await cluster.send('GET', `/kv/${key}`));
+  return [value ?? Buffer.from(valueBase64, 'base64'), contentType];
+}
+
 describe('the console of an open cluster', () => {
   before(async () => {
     browser = await launch();
@@ -164,6 +170,76 @@ describe('the console of an open cluster', () => {
       await shows(page, 'Saved.');
     });
     assert.equal(await cluster.get('coloured'), stored);
+  });
+
+  it('stores a JSON file byte for byte', () => at('keys', { key: 'upload' }, async (page) => {
+    await cluster.put('upload', 'old');
+    await showsValue(page, 'old');
+    for (const text of ['\ufeff{"a": "ü"}\n', '"hi"', '{"half":']) {
+      await click(page, 'Edit');
+      await page.getByLabel('Store as').selectOption('file');
+      await page.locator('[type=file]').setInputFiles({ name: 'a.json', mimeType: 'application/json', buffer: Buffer.from(text) });
+      await click(page, 'Save');
+      await shows(page, 'Saved.');
+      assert.deepEqual(await storedAs('upload'), [text, 'application/json']);
+      await shows(page, `application/json, ${Buffer.byteLength(text)} B`);
+    }
+  }));
+
+  it('keeps the bytes and the type of a value that a text area cannot hold, and does not empty it', async () => {
+    const envelopes = ['{"value":"a\\r\\nb\\n"}', '{"value":"a\\rb","contentType":"text/CSV"}', '{"value":[1,\r\n2,\n3]}', '{"valueBase64":"/wBB"}'];
+    await at('keys', {}, async (page) => {
+      for (const [index, body] of envelopes.entries()) {
+        const key = `uneditable${index}`;
+        await cluster.send('PUT', `/kv/${key}`, { body });
+        const before = [await storedAs(key), await cluster.get(key)];
+        await page.getByRole('link', { name: key }).click();
+        await page.getByRole('heading', { name: key }).waitFor();
+        await click(page, 'Edit');
+        await page.getByLabel('Store as').selectOption('text');
+        await click(page, 'Save');
+        await shows(page, 'No text is entered');
+        await page.getByLabel('Store as').selectOption('file');
+        await click(page, 'Save');
+        await shows(page, 'Saved.');
+        assert.deepEqual([await storedAs(key), await cluster.get(key)], before);
+      }
+    });
+  });
+
+  it('does not store a key for ever that has expired during its edit', async () => {
+    await cluster.put('fleeting', 'old', { query: '&ttl=1h' });
+    await at('keys', { key: 'fleeting' }, async (page) => {
+      await click(page, 'Edit');
+      await cluster.send('PATCH', '/kv/fleeting?ttl=1ms');
+      await shows(page, 'This key has no value');
+      await click(page, 'I have seen it, replace that instead');
+      await click(page, 'Save');
+      await shows(page, 'There is no expiry to keep');
+      await assert.rejects(cluster.get('fleeting'), /not_found/);
+      await page.getByLabel('Expires after').fill('1h');
+      await click(page, 'Save');
+      await shows(page, 'Saved.');
+    });
+    assert.match(await cluster.send('GET', '/kv/fleeting'), /"expires"/);
+  });
+
+  it('never stores its own indentation, and stores the layout that the user asks for', async () => {
+    await cluster.put('template', '{"a":1}');
+    await at('keys', { key: 'template' }, async (page) => {
+      await click(page, 'Edit');
+      const indented = await valueField(page).inputValue();
+      await valueField(page).fill(indented.replace('1', '$a'));
+      await click(page, 'Save');
+      await shows(page, 'The text is no longer JSON');
+      await valueField(page).fill(indented);
+      await click(page, 'Edit as stored');
+      assert.equal(await valueField(page).inputValue(), '{"a":1}');
+      await valueField(page).fill('{\n\t"a": 2\n}');
+      await click(page, 'Save');
+      await shows(page, 'Saved.');
+    });
+    assert.equal(await cluster.get('template'), '{\n\t"a": 2\n}');
   });
 
   it('says before the first change of a key that it will need a majority', async () => {

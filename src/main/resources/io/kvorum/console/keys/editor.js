@@ -3,7 +3,7 @@ import { bytes } from '../ui/format.js';
 import { Notice, VERBATIM } from '../ui/parts.js';
 import { h, useEffect, useLayoutEffect, useMemo, useRef, useState } from '../ui/preact.js';
 import { mayDiscard, useUnsaved } from '../ui/unsaved.js';
-import { contentOf, draftOf } from './draft.js';
+import { contentOf, draftOf, withoutIndentation } from './draft.js';
 import { ValueField } from './highlight.js';
 import { isDocument } from './json.js';
 import { remove, write } from './store.js';
@@ -90,16 +90,19 @@ export function Editor(props) {
   /** @param {Event} event */
   function save(event) {
     event.preventDefault();
-    submit(async (base) => write(props.name, base, contentOf(draft), draft.ttl.trim()), 'Saved.');
+    submit(async (base) => write(props.name, base, await contentOf(draft), draft.ttl.trim()), 'Saved.');
   }
 
+  const fileSize = draft.file?.size ?? draft.uneditable?.bytes.length;
   return h('form', { class: 'editor', ref: form, onSubmit: save },
     props.children,
     draft.format === 'file'
-      ? h('label', null, draft.file ? `File (now ${bytes(draft.file.size)})` : 'File',
-        h('input', { type: 'file', onChange: (event) => change({ file: field(event).files?.[0] ?? null }) }))
+      ? h('label', null, fileSize === undefined ? 'File' : `File (now ${bytes(fileSize)})`,
+        h('input', { type: 'file', onChange: (event) => change({ file: field(event).files?.[0] }) }))
       : h(ValueField, { text: draft.text, isJson: draft.format === 'json' || wasDocument, readOnly: busy, onInput: (event) => change({ text: field(event).value }) }),
-    draft.format !== 'file' && draft.unindented && h('small', null, 'Indented for editing only. The document is stored on one line, with its own spacing.'),
+    draft.format !== 'file' && draft.unindented && h('div', { class: 'row' },
+      h('small', { class: 'grow' }, 'Indented for editing only. The document is stored on one line, with its own spacing.'),
+      h('button', { type: 'button', onClick: () => setDraft(withoutIndentation) }, 'Edit as stored')),
     h('div', { class: 'row' },
       h('label', null, 'Store as',
         h('select', { value: draft.format, onChange: (/** @type {Event} */ event) => change({ format: /** @type {Draft['format']} */ (field(event).value) }) },

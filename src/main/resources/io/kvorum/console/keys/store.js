@@ -1,5 +1,5 @@
 // Reads and writes of one key. Every write names the version that it replaces, so that nobody's change is overwritten.
-import { Problem, getJson, request } from '../node/request.js';
+import { Problem, getJson, nodeTime, request } from '../node/request.js';
 import { valueSources } from './json.js';
 
 /**
@@ -83,13 +83,24 @@ async function replace(target, base, init) {
 }
 
 /**
+ * The latest expiry that the user has seen. The node's own `ttl=keep` would store a key for ever once it has expired.
+ * @param {Read} base
+ */
+function keptExpiry({ versions }) {
+  const latest = Math.max(...versions.flatMap(({ expires }) => (expires ? [Date.parse(expires)] : [])));
+  if (latest > nodeTime()) return new Date(latest).toISOString();
+  throw new Problem({ title: 'There is no expiry to keep', detail: 'The key has expired, or has no expiry. Enter a time, or empty the field for none' });
+}
+
+/**
  * @param {string} key
  * @param {Read} base
  * @param {Content} content
  * @param {string} ttl as the API takes it; empty for none
  */
 export function write(key, base, { body, type, raw }, ttl) {
-  const query = { ...(raw && { raw: 'true' }), ...(ttl && { ttl }) };
+  const expiry = ttl.toLowerCase() === 'keep' ? { expires: keptExpiry(base) } : ttl && { ttl };
+  const query = { ...(raw && { raw: 'true' }), ...expiry };
   return replace({ path: 'kv/', key, query }, base, { method: 'PUT', body, headers: { 'Content-Type': type } });
 }
 
