@@ -356,6 +356,11 @@ function tooLargeError(subject, limit) {
   const message = `${subject} exceeds the client's limit of ${limit} bytes. Increase maxAnswerBytes`;
   return new RejectedError(message, { code: "too_large" });
 }
+function partialListError(prefix) {
+  const keys = prefix ? `keys with the prefix ${JSON.stringify(prefix)}` : "keys";
+  const message = `The account can read only some of the ${keys}. Use a prefix that it can read in full, or set readableOnly: true to list only the readable keys`;
+  return new RejectedError(message, { code: "forbidden", status: 403 });
+}
 async function wasApplied(write) {
   try {
     await write;
@@ -506,7 +511,7 @@ var RetryableWrite = class {
     this.#key = key;
     this.#cluster = cluster;
     this.#ids = cluster.writeIds;
-    this.#hasWindows = plain && !cluster.transport.mayResend;
+    this.#hasWindows = plain && !cluster.mayResend;
     this.#idsLeft = cluster.settings.retryWrites ? MAX_REFUSED_IDS : 0;
   }
   get isInDoubt() {
@@ -544,7 +549,7 @@ var RetryableWrite = class {
     if (!this.#id) return void 0;
     this.#done = latest([isFirst ? 0n : this.#done, this.#oldestBirth() - 1n]);
     const fields = { id: this.#id, done: format(this.#done) };
-    if (isFirst && !this.#cluster.transport.mayResend) fields.first = true;
+    if (isFirst && !this.#cluster.mayResend) fields.first = true;
     if (closes) fields.window = `${format(opens)}-${format(closes)}`;
     return fields;
   }
@@ -611,7 +616,7 @@ var RetryableWrite = class {
   }
   /** @param {object} attempt */
   #recordRefusal(attempt) {
-    if (!this.#id || !this.#cluster.transport.mayResend) this.recordNotApplied(attempt);
+    if (!this.#id || !this.#cluster.mayResend) this.recordNotApplied(attempt);
   }
   /** @param {object} attempt */
   #isLatest(attempt) {
@@ -1000,6 +1005,10 @@ var Exchange = class {
   get contentType() {
     return this.#response?.header("content-type")?.toLowerCase() ?? "";
   }
+  /** Whether the account's rights have narrowed the listing in the response. */
+  get isPartial() {
+    return this.#response?.header("x-kvorum-partial") === "true";
+  }
   /** Whether close() would still keep the request from the node. */
   get isBuffered() {
     return this.#pending?.isBuffered?.() ?? false;
@@ -1105,7 +1114,7 @@ var Exchange = class {
     if (this.isClosed) return new ConnectionError("the request was aborted");
     const cause = error?.cause ?? error;
     this.isUnreachable = isConnectFailure(cause);
-    if (this.isUnreachable) this.isSent = false;
+    if (this.isUnreachable && !this.#cluster.mayResend) this.isSent = false;
     if (this.isUnreachable || !this.#isProbe) this.endpoint.recordDisconnect();
     const detail = cause?.message?.trim() || cause?.code;
     return new ConnectionError(`${this.isSent ? "no response" : "no connection"} (${detail})`);
@@ -1277,9 +1286,9 @@ var MAX_AGE = 1e3;
 var FAST_REFRESH = 20;
 var INITIAL_REFRESH_TIMEOUT = 2e3;
 var MAX_REFRESH_TIMEOUT = 6e4;
-function checkToken(token) {
+function checkToken(token, advice = "") {
   if (typeof token === "string" && /^[!-~]+$/.test(token.trim())) return token.trim();
-  throw new TypeError("A token must be one word of printable ASCII characters");
+  throw new TypeError(`A token must be one word of printable ASCII characters${advice}`);
 }
 var Token = class {
   #supplier;
@@ -1388,6 +1397,14 @@ var Cluster = class {
     this.token = new Token(settings.token);
     this.transport = transport;
   }
+  /** Whether requests follow a replaced global fetch, which may happen at any time. */
+  get usesHook() {
+    return this.endpoints.some(({ url }) => this.transport.usesHook?.(url));
+  }
+  /** Whether a request can be sent twice without the client's knowledge. A hook may retry. */
+  get mayResend() {
+    return this.transport.mayResend || this.usesHook;
+  }
   /** Has each endpoint's name looked up once, so that a failover waits for no name server. */
   prefetchNames() {
     if (this.#hasScheduledPrefetch) return;
@@ -1427,7 +1444,7 @@ var Cluster = class {
   explain(error) {
     const Outage = [UnavailableError, UnknownOutcomeError].find((type) => error instanceof type);
     if (!Outage || isProblem(error.problem) || error.code === "aborted") return error;
-    if (!this.endpoints.some(({ url }) => this.transport.usesHook?.(url))) return error;
+    if (!this.usesHook) return error;
     const options = error.cause ? { cause: error.cause } : void 0;
     return new Outage(`${error.message}. ${HOOK_ADVICE}`, error.problem, options);
   }
@@ -1816,7 +1833,7 @@ var Attempt = class {
     await this.#exchange.send(path, { method: "GET", headers: this.#options.headers });
     const document = parseDocument(await this.#exchange.text());
     if (this.#exchange.status === 200 && Array.isArray(document?.keys))
-      this.#report(call, { document });
+      this.#report(call, { document: { ...document, isPartial: this.#exchange.isPartial } });
     else this.#failWithResponse(document);
   }
   async #postItems() {
@@ -3127,7 +3144,7 @@ var Dispatcher = class {
     const result = await call.result;
     throwIfFailed(result, options);
     return (
-      /** @type {{ keys: import('./errors.js').Json[], next?: string }} */
+      /** @type {Page} */
       result.document
     );
   }
@@ -4026,6 +4043,7 @@ var MAX_CONSECUTIVE_STALE = 6;
 var REVIEW_INTERVAL2 = 100;
 var PROBE_INTERVAL2 = 500;
 var RECONNECT_BACKOFF = { initial: 100, max: 2e3 };
+var DENIAL_CODES = ["unauthenticated", "forbidden", "too_many_failed_logins"];
 var TRANSIENT_CODES = ["too_many_failed_logins", "level_not_reached"];
 var Subscription = class {
   #cluster;
@@ -4044,6 +4062,13 @@ var Subscription = class {
   #authorization;
   /** Aborts when the watch has ended. The reason is null if it or its client was closed. */
   signal = this.#lifetime.signal;
+  /** Whether the watch goes on reconnecting when its token is refused or lacks the right. */
+  outlastsDenial = false;
+  /**
+   * Why the watch was denied, until a node accepts it again.
+   * @type {KvorumError | undefined}
+   */
+  denial;
   /**
    * @param {import('./cluster.js').Cluster} cluster
    * @param {string} prefix
@@ -4126,6 +4151,10 @@ var Subscription = class {
       this.#hasRefreshedToken = true;
       return true;
     }
+    if (this.outlastsDenial && DENIAL_CODES.includes(problem.code)) {
+      this.denial = problem;
+      return true;
+    }
     return problem instanceof UnavailableError || TRANSIENT_CODES.includes(problem.code);
   }
   /** @param {import('./endpoints.js').Endpoint} endpoint */
@@ -4193,6 +4222,7 @@ var Subscription = class {
     const { type, id, problem } = event;
     this.#consecutiveStale = problem ? this.#consecutiveStale + 1 : 0;
     if (problem && (problem.status || !this.#lastProblem.status)) this.#lastProblem = problem;
+    if (!problem) this.denial = void 0;
     if (type === "synced") {
       this.#rounds = 0;
       this.#hasRefreshedToken = false;
@@ -4246,6 +4276,11 @@ var Mirror = class _Mirror {
   #idleSince = -Infinity;
   #isLoaded = false;
   /**
+   * What has ended the mirror, unless it was closed or aborted.
+   * @type {unknown}
+   */
+  #failure;
+  /**
    * @param {Subscription} subscription
    * @param {MirrorOptions} options
    */
@@ -4264,7 +4299,6 @@ var Mirror = class _Mirror {
     try {
       const mirror = new _Mirror(subscription, options);
       while (!mirror.#status.isCurrent) await mirror.#apply(await subscription.nextWithinTimeout());
-      mirror.#isLoaded = true;
       void mirror.#keepCurrent();
       return mirror;
     } catch (error) {
@@ -4281,16 +4315,15 @@ var Mirror = class _Mirror {
   static openEmpty(subscription, options, outage) {
     const mirror = new _Mirror(subscription, options);
     mirror.#status = stale(outage.message);
-    mirror.#isLoaded = true;
     void mirror.#keepCurrent();
     return mirror;
   }
   get size() {
-    return this.#entries.size;
+    return this.#readable().size;
   }
   /** @param {string} key */
   has(key) {
-    return this.#entries.has(key);
+    return this.#readable().has(key);
   }
   /** @param {string} key */
   get(key) {
@@ -4301,14 +4334,14 @@ var Mirror = class _Mirror {
    * @returns {Entry<T> | undefined}
    */
   getEntry(key) {
-    const entry = this.#entries.get(key)?.entry;
+    const entry = this.#readable().get(key)?.entry;
     if (!entry) return void 0;
     const siblings = entry.siblings.map((value) => ({ value: copy(value) }));
     return new Entry({ ...entry, siblings });
   }
   /** @returns {IterableIterator<string>} */
   keys() {
-    return this.#entries.keys();
+    return this.#readable().keys();
   }
   /** @returns {IterableIterator<T>} */
   *values() {
@@ -4316,7 +4349,7 @@ var Mirror = class _Mirror {
   }
   /** @returns {IterableIterator<[string, T]>} */
   *entries() {
-    for (const [key, { entry }] of this.#entries) yield [key, copy(entry.value)];
+    for (const [key, { entry }] of this.#readable()) yield [key, copy(entry.value)];
   }
   [Symbol.iterator]() {
     return this.entries();
@@ -4338,11 +4371,18 @@ var Mirror = class _Mirror {
   async [Symbol.asyncDispose]() {
     this.close();
   }
+  #readable() {
+    const cause = this.#failure ?? this.#subscription.denial;
+    if (cause) throw cause;
+    return this.#entries;
+  }
   #statusByLag() {
     if (now() - this.#syncedAt > HEARTBEAT_TIMEOUT) return stale(LAGGING);
     return { isCurrent: true, hasEnded: false, reason: "" };
   }
   async #keepCurrent() {
+    this.#isLoaded = true;
+    this.#subscription.outlastsDenial = true;
     try {
       while (true) {
         const event = await this.#subscription.next();
@@ -4352,6 +4392,7 @@ var Mirror = class _Mirror {
     } catch (error) {
       this.#subscription.stop(error);
       if (this.#options.signal?.aborted) return;
+      this.#failure = error;
       console.warn("kvorum: a mirror has stopped updating.", error);
       await this.#notifyStatus();
     }
@@ -5655,13 +5696,15 @@ var Kvorum = class {
    * @param {ListOptions} options
    */
   async *#pages(query, options) {
-    const [range, call] = splitOptions(options, ["after"]);
+    const [range, call] = splitOptions(options, ["after", "readableOnly"]);
+    const readableOnly = checkFlag("readableOnly", range.readableOnly);
     const prefix = toText("A prefix", query.prefix);
     let after = range.after && toText("after", range.after);
     const firstPage = `/kv?prefix=${encodeURIComponent(prefix)}&limit=${PAGE_SIZE}&values=${query.values}`;
     do {
       const path = after ? `${firstPage}&after=${encodeURIComponent(after)}` : firstPage;
       const page = await this.#dispatcher.admit(() => this.#dispatcher.getPage(path, call));
+      if (page.isPartial && !readableOnly) throw partialListError(prefix);
       if (!after && page.keys.length === 0) this.#warnIfPattern(prefix);
       yield page.keys;
       after = page.next;
@@ -5692,8 +5735,9 @@ var import_node_path = require("node:path");
 var import_node_tls = require("node:tls");
 function fileTokenSupplier(file) {
   const path = (0, import_node_path.resolve)(file);
-  checkToken((0, import_node_fs.readFileSync)(path, "utf8"));
-  return () => (0, import_promises.readFile)(path, "utf8");
+  const advice = `. Check the file ${path}, and save it as UTF-8`;
+  checkToken((0, import_node_fs.readFileSync)(path, "utf8"), advice);
+  return async () => checkToken(await (0, import_promises.readFile)(path, "utf8"), advice);
 }
 function loadSecureContext({ authorities, certificate }) {
   if (authorities === void 0 && certificate === void 0) return void 0;

@@ -227,7 +227,7 @@ export class Attempt {
     await this.#exchange.send(path, { method: 'GET', headers: this.#options.headers });
     const document = parseDocument(await this.#exchange.text());
     if (this.#exchange.status === 200 && Array.isArray(document?.keys))
-      this.#report(call, { document });
+      this.#report(call, { document: { ...document, isPartial: this.#exchange.isPartial } });
     else this.#failWithResponse(document);
   }
 

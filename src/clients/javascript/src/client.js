@@ -4,7 +4,7 @@ import { Cluster } from './cluster.js';
 import { Dispatcher } from './dispatcher.js';
 import { parseEndpoints } from './endpoints.js';
 import { Entry } from './entry.js';
-import { isTransient, LockHeldError, wasApplied } from './errors.js';
+import { isTransient, LockHeldError, partialListError, wasApplied } from './errors.js';
 import { LOCK_OPTIONS, Locks } from './locks.js';
 import { Mirror, MIRROR_OPTIONS } from './mirror.js';
 import { KeyedMutex } from './mutex.js';
@@ -33,7 +33,13 @@ import { openWatch, WATCH_OPTIONS } from './watch.js';
 /** @import { AddOptions, ExpiryOptions, ReadOptions, WriteOptions } from './operations.js' */
 /** @import { PendingWatch, WatchOptions } from './watch.js' */
 
-/** @typedef {CallOptions & { after?: string }} ListOptions */
+/**
+ * @typedef {object} RangeOptions
+ * @property {string} [after] begin after this key
+ * @property {boolean} [readableOnly] skip the keys that the account may not read, instead of failing
+ */
+
+/** @typedef {CallOptions & RangeOptions} ListOptions */
 
 /**
  * A value of the type that the caller names, or undefined if there is none. The index keeps
@@ -399,13 +405,15 @@ export class Kvorum {
    * @param {ListOptions} options
    */
   async *#pages(query, options) {
-    const [range, call] = splitOptions(options, ['after']);
+    const [range, call] = splitOptions(options, ['after', 'readableOnly']);
+    const readableOnly = checkFlag('readableOnly', range.readableOnly);
     const prefix = toText('A prefix', query.prefix);
     let after = range.after && toText('after', range.after);
     const firstPage = `/kv?prefix=${encodeURIComponent(prefix)}&limit=${PAGE_SIZE}&values=${query.values}`;
     do {
       const path = after ? `${firstPage}&after=${encodeURIComponent(after)}` : firstPage;
       const page = await this.#dispatcher.admit(() => this.#dispatcher.getPage(path, call));
+      if (page.isPartial && !readableOnly) throw partialListError(prefix);
       if (!after && page.keys.length === 0) this.#warnIfPattern(prefix);
       yield page.keys;
       after = page.next;

@@ -50,6 +50,16 @@ export class Cluster {
     this.transport = transport;
   }
 
+  /** Whether requests follow a replaced global fetch, which may happen at any time. */
+  get usesHook() {
+    return this.endpoints.some(({ url }) => this.transport.usesHook?.(url));
+  }
+
+  /** Whether a request can be sent twice without the client's knowledge. A hook may retry. */
+  get mayResend() {
+    return this.transport.mayResend || this.usesHook;
+  }
+
   /** Has each endpoint's name looked up once, so that a failover waits for no name server. */
   prefetchNames() {
     if (this.#hasScheduledPrefetch) return;
@@ -93,7 +103,7 @@ export class Cluster {
   explain(error) {
     const Outage = [UnavailableError, UnknownOutcomeError].find((type) => error instanceof type);
     if (!Outage || isProblem(error.problem) || error.code === 'aborted') return error;
-    if (!this.endpoints.some(({ url }) => this.transport.usesHook?.(url))) return error;
+    if (!this.usesHook) return error;
     const options = error.cause ? { cause: error.cause } : undefined;
     return new Outage(`${error.message}. ${HOOK_ADVICE}`, error.problem, options);
   }

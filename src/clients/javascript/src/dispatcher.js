@@ -25,6 +25,7 @@ import { Deferred, wait } from './time.js';
  */
 
 /** @typedef {CallOptions & QueueOptions} DispatchOptions */
+/** @typedef {{ keys: import('./errors.js').Json[], next?: string, isPartial: boolean }} Page */
 
 /** Admits a client's work, starts its calls, and waits for them when the client closes. */
 export class Dispatcher {
@@ -167,7 +168,7 @@ export class Dispatcher {
     if (!call.isDone) this.#outbox.add(call);
     const result = await call.result;
     throwIfFailed(result, options);
-    return /** @type {{ keys: import('./errors.js').Json[], next?: string }} */ (result.document);
+    return /** @type {Page} */ (result.document);
   }
 
   async close() {

@@ -160,6 +160,15 @@ export function tooLargeError(subject, limit) {
   return new RejectedError(message, { code: 'too_large' });
 }
 
+/** @param {string} prefix */
+export function partialListError(prefix) {
+  const keys = prefix ? `keys with the prefix ${JSON.stringify(prefix)}` : 'keys';
+  const message =
+    `The account can read only some of the ${keys}. Use a prefix that it can read in full, ` +
+    'or set readableOnly: true to list only the readable keys';
+  return new RejectedError(message, { code: 'forbidden', status: 403 });
+}
+
 /**
  * Returns whether a conditional write was applied, instead of throwing for its condition.
  * @param {Promise<unknown>} write

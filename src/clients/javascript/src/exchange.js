@@ -44,6 +44,11 @@ export class Exchange {
     return this.#response?.header('content-type')?.toLowerCase() ?? '';
   }
 
+  /** Whether the account's rights have narrowed the listing in the response. */
+  get isPartial() {
+    return this.#response?.header('x-kvorum-partial') === 'true';
+  }
+
   /** Whether close() would still keep the request from the node. */
   get isBuffered() {
     return this.#pending?.isBuffered?.() ?? false;
@@ -160,7 +165,8 @@ export class Exchange {
     const cause = error?.cause ?? error;
     // A browser never tells why a request failed, so there every request counts as sent.
     this.isUnreachable = isConnectFailure(cause);
-    if (this.isUnreachable) this.isSent = false;
+    // A fetch that retries reports only its last try, and an earlier one may have reached the node.
+    if (this.isUnreachable && !this.#cluster.mayResend) this.isSent = false;
     // A proxy may hang up on probes although it passes calls.
     if (this.isUnreachable || !this.#isProbe) this.endpoint.recordDisconnect();
     const detail = cause?.message?.trim() || cause?.code;

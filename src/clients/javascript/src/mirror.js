@@ -38,6 +38,8 @@ const LAGGING = `The mirror is over ${HEARTBEAT_TIMEOUT / 1000} seconds behind. 
 
 /**
  * A read-only map of the keys with a prefix, which a watch keeps current. It hands out copies.
+ * Reads throw while the mirror is denied access, and after it has failed. In an outage, and after
+ * close(), they give the last known values.
  * @template [T=any]
  */
 export class Mirror {
@@ -58,6 +60,11 @@ export class Mirror {
   /** When that event was applied, plus the time spent in listeners since. */
   #idleSince = -Infinity;
   #isLoaded = false;
+  /**
+   * What has ended the mirror, unless it was closed or aborted.
+   * @type {unknown}
+   */
+  #failure;
 
   /**
    * @param {Subscription} subscription
@@ -79,7 +86,6 @@ export class Mirror {
     try {
       const mirror = new Mirror(subscription, options);
       while (!mirror.#status.isCurrent) await mirror.#apply(await subscription.nextWithinTimeout());
-      mirror.#isLoaded = true;
       void mirror.#keepCurrent();
       return mirror;
     } catch (error) {
@@ -97,18 +103,17 @@ export class Mirror {
   static openEmpty(subscription, options, outage) {
     const mirror = new Mirror(subscription, options);
     mirror.#status = stale(outage.message);
-    mirror.#isLoaded = true;
     void mirror.#keepCurrent();
     return mirror;
   }
 
   get size() {
-    return this.#entries.size;
+    return this.#readable().size;
   }
 
   /** @param {string} key */
   has(key) {
-    return this.#entries.has(key);
+    return this.#readable().has(key);
   }
 
   /** @param {string} key */
@@ -121,7 +126,7 @@ export class Mirror {
    * @returns {Entry<T> | undefined}
    */
   getEntry(key) {
-    const entry = this.#entries.get(key)?.entry;
+    const entry = this.#readable().get(key)?.entry;
     if (!entry) return undefined;
     const siblings = entry.siblings.map((value) => ({ value: copy(value) }));
     return new Entry({ ...entry, siblings });
@@ -129,7 +134,7 @@ export class Mirror {
 
   /** @returns {IterableIterator<string>} */
   keys() {
-    return this.#entries.keys();
+    return this.#readable().keys();
   }
 
   /** @returns {IterableIterator<T>} */
@@ -139,7 +144,7 @@ export class Mirror {
 
   /** @returns {IterableIterator<[string, T]>} */
   *entries() {
-    for (const [key, { entry }] of this.#entries) yield [key, copy(entry.value)];
+    for (const [key, { entry }] of this.#readable()) yield [key, copy(entry.value)];
   }
 
   [Symbol.iterator]() {
@@ -168,12 +173,20 @@ export class Mirror {
     this.close();
   }
 
+  #readable() {
+    const cause = this.#failure ?? this.#subscription.denial;
+    if (cause) throw cause;
+    return this.#entries;
+  }
+
   #statusByLag() {
     if (now() - this.#syncedAt > HEARTBEAT_TIMEOUT) return stale(LAGGING);
     return { isCurrent: true, hasEnded: false, reason: '' };
   }
 
   async #keepCurrent() {
+    this.#isLoaded = true;
+    this.#subscription.outlastsDenial = true;
     try {
       while (true) {
         const event = await this.#subscription.next();
@@ -183,6 +196,7 @@ export class Mirror {
     } catch (error) {
       this.#subscription.stop(error);
       if (this.#options.signal?.aborted) return;
+      this.#failure = error;
       console.warn('kvorum: a mirror has stopped updating.', error);
       await this.#notifyStatus();
     }

@@ -25,6 +25,7 @@ const MAX_CONSECUTIVE_STALE = 6;
 const REVIEW_INTERVAL = 100;
 const PROBE_INTERVAL = 500;
 const RECONNECT_BACKOFF = { initial: 100, max: 2000 };
+const DENIAL_CODES = ['unauthenticated', 'forbidden', 'too_many_failed_logins'];
 const TRANSIENT_CODES = ['too_many_failed_logins', 'level_not_reached'];
 
 /** Reads a watch's events as fast as they are asked for, and resumes at another node if needed. */
@@ -45,6 +46,13 @@ export class Subscription {
   #authorization;
   /** Aborts when the watch has ended. The reason is null if it or its client was closed. */
   signal = this.#lifetime.signal;
+  /** Whether the watch goes on reconnecting when its token is refused or lacks the right. */
+  outlastsDenial = false;
+  /**
+   * Why the watch was denied, until a node accepts it again.
+   * @type {KvorumError | undefined}
+   */
+  denial;
 
   /**
    * @param {import('./cluster.js').Cluster} cluster
@@ -136,6 +144,10 @@ export class Subscription {
       this.#hasRefreshedToken = true;
       return true;
     }
+    if (this.outlastsDenial && DENIAL_CODES.includes(problem.code)) {
+      this.denial = problem;
+      return true;
+    }
     return problem instanceof UnavailableError || TRANSIENT_CODES.includes(problem.code);
   }
 
@@ -210,6 +222,7 @@ export class Subscription {
     this.#consecutiveStale = problem ? this.#consecutiveStale + 1 : 0;
     // A node's refusal says more than a failure to reach another node.
     if (problem && (problem.status || !this.#lastProblem.status)) this.#lastProblem = problem;
+    if (!problem) this.denial = undefined;
     if (type === 'synced') {
       this.#rounds = 0;
       this.#hasRefreshedToken = false;

@@ -14,10 +14,11 @@ const MAX_REFRESH_TIMEOUT = 60_000;
 /**
  * An HTTP library could quote an invalid header in its error.
  * @param {unknown} token
+ * @param {string} [advice] ends the error's message
  */
-export function checkToken(token) {
+export function checkToken(token, advice = '') {
   if (typeof token === 'string' && /^[!-~]+$/.test(token.trim())) return token.trim();
-  throw new TypeError('A token must be one word of printable ASCII characters');
+  throw new TypeError(`A token must be one word of printable ASCII characters${advice}`);
 }
 
 /** A fixed token, or one that is refreshed in the background once it is old or was rejected. */

@@ -21,7 +21,7 @@
 
 /**
  * @typedef {object} Transport
- * @property {boolean} mayResend whether a request can be sent twice without the client's knowledge
+ * @property {boolean} mayResend whether the runtime itself can send a request twice
  * @property {(url: string, request: HttpRequest) => PendingRequest} send
  * @property {(url: string) => boolean} [usesHook] whether requests follow a replaced global fetch
  * @property {(url: string, since: number) => boolean} [mayHaveMoved] whether the host's DNS answer

@@ -134,6 +134,25 @@ for (const [failure, hook] of Object.entries({
   });
 }
 
+test('an add that a hooked fetch has resent is never reported as safe to repeat', async (t) => {
+  const node = await mock(t, () => node.end());
+  const builtIn = fetch;
+  replaceFetch(t, (url, init) => builtIn(url, init).catch(() => builtIn(url, init)));
+  await assert.rejects(connect(t, [node]).add('k'), { name: 'UnknownOutcomeError' });
+  assert.deepEqual(node.items.map(({ id, first }) => [Boolean(id), first]), [[true, undefined]]);
+});
+
+test('a token file may have the mark of UTF-8, and the error for another encoding names it', async (t) => {
+  const [node, directory] = [await mock(t), await mkdtemp(`${tmpdir()}/kvorum-`)];
+  t.after(() => rm(directory, { recursive: true }));
+  const tokenFile = `${directory}/token`;
+  await writeFile(tokenFile, '\ufeffword\r\n');
+  await connect(t, [node], { tokenFile }).get('k');
+  assert.equal(node.items[0].authorization, 'Bearer word');
+  await writeFile(tokenFile, '\ufeffword\r\n', 'utf16le');
+  assert.throws(() => connect(t, [node], { tokenFile }), /Check the file .*token, and save it as UTF-8$/);
+});
+
 test('requests name their agent, and ask for no compression', async (t) => {
   const node = await mock(t);
   const request = once(node.server, 'request');

@@ -208,6 +208,8 @@ test('TLS, tokens and certificates', async (t) => {
   assert.deepEqual([await app.add(`app/${key}`), (await app.mirror(`app/${key}`)).get(`app/${key}`)], [1, 1]);
   await assert.rejects(app.put(key, 1), { code: 'forbidden' });
   await assert.rejects(app.watch(key), { code: 'forbidden' });
+  for (const list of [app.keys(), app.entries('ap')]) await assert.rejects(list.next(), { code: 'forbidden', message: /readableOnly/ });
+  assert.deepEqual(await all(app.keys('', { readableOnly: true })), await all(app.keys('app/')));
   const shop = connect(t, node, { authorities, certificate: [`${files}/client-shop.pem`, `${files}/client-shop-key.pem`] });
   assert.equal(await shop.add(key), 1);
   const stranger = connect(t, node, { authorities, token: 'wrong' });

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { UnavailableError } from 'kvorum';
 import { EventParser } from '../src/watch.js';
 import { all, connect, event, mock, problem, stopClock, until } from './support.js';
@@ -123,13 +124,48 @@ test('a mirror ignores only the timestamp of a repeated ETag', async (t) => {
   assert.deepEqual(values, [1, 2, Uint8Array.of(1), Uint8Array.of(2), 'a', 'a', 'a', 3]);
 });
 
-test('a mirror outlives a failing listener, but not an error event', async (t) => {
+/** @param {import('kvorum').Mirror} mirror @param {string} code */
+function assertUnreadable(mirror, code) {
+  for (const read of [() => mirror.get('a'), () => mirror.has('a'), () => mirror.size, () => mirror.keys(), () => [...mirror.values()]]) {
+    assert.throws(read, { name: 'RejectedError', code });
+  }
+}
+
+test('a mirror outlives a failing listener, but serves nothing after a final failure', async (t) => {
   const [node, logged] = [await mock(t), t.mock.method(console, 'error', () => {})];
   t.mock.method(console, 'warn', () => {});
-  node.stream = [event('synced', {}, '1'), put('a'), put('b'), event('error', problem(403, 'forbidden'))];
+  node.stream = [event('synced', {}, '1'), put('a'), put('b'), event('error', problem(413, 'too_large'))];
   const mirror = await connect(t, [node]).mirror('', { onChange: () => assert.fail('on purpose') });
   await until(() => mirror.status().hasEnded);
-  assert.deepEqual([mirror.size, logged.mock.callCount(), mirror.status().reason], [2, 2, 'Refused as forbidden']);
+  assert.deepEqual([logged.mock.callCount(), mirror.status().reason], [2, 'Refused as too_large']);
+  assertUnreadable(mirror, 'too_large');
+});
+
+for (const [status, code] of /** @type {const} */ ([[401, 'unauthenticated'], [403, 'forbidden'], [429, 'too_many_failed_logins']])) {
+  test(`a mirror that gets ${status} serves nothing until it has reconnected`, async (t) => {
+    const [node, denial] = [await mock(t), event('error', problem(status, code))];
+    node.stream = [event('synced', {}, '1'), put('a'), denial];
+    const mirror = await connect(t, [node]).mirror();
+    node.stream = [denial];
+    await until(() => node.watches.length === 3);
+    assertUnreadable(mirror, code);
+    assert.deepEqual(mirror.status(), { isCurrent: false, hasEnded: false, reason: `Refused as ${code}` });
+    node.stream = [put('a', 2), event('synced', {}, '2')];
+    await until(() => mirror.isCurrent());
+    assert.equal(mirror.get('a'), 2);
+  });
+}
+
+test('a mirror stays readable while its token is refreshed, in an outage, and after an abort', async (t) => {
+  const [node, abort] = [await mock(t), new AbortController()];
+  node.stream = [put('a'), event('synced', {}, '1'), event('error', problem(401, 'unauthenticated'))];
+  const mirror = await connect(t, [node]).mirror('', { signal: abort.signal });
+  node.stream = 403;
+  await until(() => node.watches.length === 3);
+  assert.equal(mirror.get('a'), 1);
+  abort.abort();
+  await setImmediate();
+  assert.equal(mirror.get('a'), 1);
 });
 
 test('a mirror has a limit', async (t) => {

@@ -178,9 +178,17 @@ export class Kvorum {
     [Symbol.asyncDispose](): Promise<void>;
     #private;
 }
-export type ListOptions = CallOptions & {
-    after?: string;
+export type RangeOptions = {
+    /**
+     * begin after this key
+     */
+    after?: string | undefined;
+    /**
+     * skip the keys that the account may not read, instead of failing
+     */
+    readableOnly?: boolean | undefined;
 };
+export type ListOptions = CallOptions & RangeOptions;
 /**
  * A value of the type that the caller names, or undefined if there is none. The index keeps
  * TypeScript from inferring the type, as NoInfer does since version 5.4.

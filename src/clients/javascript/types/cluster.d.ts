@@ -35,6 +35,10 @@ export class Cluster {
     };
     token: Token;
     transport: import("./transport.js").Transport;
+    /** Whether requests follow a replaced global fetch, which may happen at any time. */
+    get usesHook(): boolean;
+    /** Whether a request can be sent twice without the client's knowledge. A hook may retry. */
+    get mayResend(): boolean;
     /** Has each endpoint's name looked up once, so that a failover waits for no name server. */
     prefetchNames(): void;
     nextRequestId(): string;

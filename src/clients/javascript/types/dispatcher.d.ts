@@ -12,6 +12,7 @@
  * @property {import('./deadline.js').ChainedProgress} [waiters] a queue that waits for the call
  */
 /** @typedef {CallOptions & QueueOptions} DispatchOptions */
+/** @typedef {{ keys: import('./errors.js').Json[], next?: string, isPartial: boolean }} Page */
 /** Admits a client's work, starts its calls, and waits for them when the client closes. */
 export class Dispatcher {
     /** @param {import('./cluster.js').Cluster} cluster */
@@ -58,10 +59,7 @@ export class Dispatcher {
      * @param {string} path
      * @param {CallOptions} options
      */
-    getPage(path: string, options: CallOptions): Promise<{
-        keys: import("./errors.js").Json[];
-        next?: string;
-    }>;
+    getPage(path: string, options: CallOptions): Promise<Page>;
     close(): Promise<void>;
     #private;
 }
@@ -96,6 +94,11 @@ export type QueueOptions = {
     waiters?: import("./deadline.js").ChainedProgress | undefined;
 };
 export type DispatchOptions = CallOptions & QueueOptions;
+export type Page = {
+    keys: import("./errors.js").Json[];
+    next?: string;
+    isPartial: boolean;
+};
 import { PendingItems } from './parts.js';
 import type { Ticket } from './admission.js';
 import type { Operation } from './operations.js';

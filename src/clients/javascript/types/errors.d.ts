@@ -29,6 +29,8 @@ export function closedError(): RejectedError;
  * @param {number} limit
  */
 export function tooLargeError(subject: string, limit: number): RejectedError;
+/** @param {string} prefix */
+export function partialListError(prefix: string): RejectedError;
 /**
  * Returns whether a conditional write was applied, instead of throwing for its condition.
  * @param {Promise<unknown>} write

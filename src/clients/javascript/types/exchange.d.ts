@@ -20,6 +20,8 @@ export class Exchange {
     /** The response's status, or 0 before there is one. */
     get status(): number;
     get contentType(): string;
+    /** Whether the account's rights have narrowed the listing in the response. */
+    get isPartial(): boolean;
     /** Whether close() would still keep the request from the node. */
     get isBuffered(): boolean;
     close(): void;

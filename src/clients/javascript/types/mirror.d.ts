@@ -16,6 +16,8 @@
 export const MIRROR_OPTIONS: string[];
 /**
  * A read-only map of the keys with a prefix, which a watch keeps current. It hands out copies.
+ * Reads throw while the mirror is denied access, and after it has failed. In an outage, and after
+ * close(), they give the last known values.
  * @template [T=any]
  */
 export class Mirror<T = any> {

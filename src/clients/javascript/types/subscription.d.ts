@@ -11,6 +11,13 @@ export class Subscription {
     constructor(cluster: import("./cluster.js").Cluster, prefix: string, options: WatchOptions);
     /** Aborts when the watch has ended. The reason is null if it or its client was closed. */
     signal: AbortSignal;
+    /** Whether the watch goes on reconnecting when its token is refused or lacks the right. */
+    outlastsDenial: boolean;
+    /**
+     * Why the watch was denied, until a node accepts it again.
+     * @type {KvorumError | undefined}
+     */
+    denial: KvorumError | undefined;
     options: WatchOptions;
     /** @param {unknown} [error] */
     stop(error?: unknown): void;
@@ -40,5 +47,6 @@ export class Subscription {
     } & import("./watch.js").NoValue)>;
     #private;
 }
+import { KvorumError } from './errors.js';
 import type { WatchOptions } from './watch.js';
 import type { WatchEvent } from './watch.js';

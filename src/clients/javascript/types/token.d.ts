@@ -1,8 +1,9 @@
 /**
  * An HTTP library could quote an invalid header in its error.
  * @param {unknown} token
+ * @param {string} [advice] ends the error's message
  */
-export function checkToken(token: unknown): string;
+export function checkToken(token: unknown, advice?: string): string;
 /** A fixed token, or one that is refreshed in the background once it is old or was rejected. */
 export class Token {
     /** @param {string | TokenSupplier | undefined} token */

@@ -13,8 +13,9 @@ import { checkToken } from '../token.js';
  */
 export function fileTokenSupplier(file) {
   const path = resolve(file);
-  checkToken(readFileSync(path, 'utf8'));
-  return () => readFile(path, 'utf8');
+  const advice = `. Check the file ${path}, and save it as UTF-8`;
+  checkToken(readFileSync(path, 'utf8'), advice);
+  return async () => checkToken(await readFile(path, 'utf8'), advice);
 }
 
 /** @param {import('../node.js').FileSettings} settings */
