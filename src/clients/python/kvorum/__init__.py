@@ -15,7 +15,7 @@ from ._errors import (
     UnknownOutcomeError,
 )
 from ._events import WatchEvent
-from ._lock import AsyncFencedLock, FencedLock, LockOptions
+from ._lock import AsyncFencedLock, FencedLock
 from ._mirror import Mirror, MirrorStatus
 from ._operations import Operation, Outcome
 from ._update import DELETE
@@ -35,7 +35,6 @@ __all__ = [
     "Kvorum",
     "KvorumError",
     "LockHeldError",
-    "LockOptions",
     "Mirror",
     "MirrorStatus",
     "Operation",

@@ -7,7 +7,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Iterable
 from datetime import datetime
 from typing import Any
 
-from typing_extensions import Self, Unpack
+from typing_extensions import Self
 
 from ._bulk import Listing, run_batch
 from ._deadline import DEFAULT_TIMEOUT
@@ -19,7 +19,7 @@ from ._mirror import Mirror, MirrorOptions, MirrorState, MirrorStatus
 from ._once import DEFAULT_TTL, Once
 from ._once_task import OnceTask, is_cancelling
 from ._opening import Opening, OpeningWatch
-from ._operations import UNSET, IgnoredByDelete, IgnoredByExpire, Operation, Outcome, Quorum, Unset
+from ._operations import UNSET, Operation, Outcome, Quorum, Unset
 from ._session import Session
 from ._settings import File, Settings
 from ._time import Duration
@@ -134,8 +134,6 @@ class AsyncKvorum:
         ttl: Duration | None = None,
         expires: datetime | None = None,
         keep_ttl: bool = False,
-        if_match: str | None | Unset = UNSET,
-        if_present: bool = False,
         context: str | None = None,
         content_type: str | None = None,
         w: Quorum | None = None,
@@ -149,8 +147,6 @@ class AsyncKvorum:
             ttl=ttl,
             expires=expires,
             keep_ttl=keep_ttl,
-            if_match=if_match,
-            if_present=if_present,
             context=context,
             content_type=content_type,
             w=w,
@@ -166,8 +162,6 @@ class AsyncKvorum:
         ttl: Duration | None = None,
         expires: datetime | None = None,
         keep_ttl: bool = False,
-        if_absent: bool = False,
-        if_present: bool = False,
         context: str | None = None,
         content_type: str | None = None,
         w: Quorum | None = None,
@@ -181,8 +175,6 @@ class AsyncKvorum:
             ttl=ttl,
             expires=expires,
             keep_ttl=keep_ttl,
-            if_absent=if_absent,
-            if_present=if_present,
             context=context,
             content_type=content_type,
             w=w,
@@ -203,7 +195,6 @@ class AsyncKvorum:
         context: str | None = None,
         w: Quorum | None = None,
         timeout: Duration | None = None,
-        **ignored: Unpack[IgnoredByDelete],
     ) -> None:
         """Deletes a key. Deleting a missing key succeeds."""
         operation = Operation.delete(
@@ -213,7 +204,6 @@ class AsyncKvorum:
             if_present=if_present,
             context=context,
             w=w,
-            **ignored,
         )
         await self._call(operation, timeout)
 
@@ -229,7 +219,6 @@ class AsyncKvorum:
         if_present: bool = False,
         w: Quorum | None = None,
         timeout: Duration | None = None,
-        **ignored: Unpack[IgnoredByExpire],
     ) -> bool:
         """Sets the expiry to `ttl` or `expires`, or removes it if there is neither.
 
@@ -244,7 +233,6 @@ class AsyncKvorum:
             if_absent=if_absent,
             if_present=if_present,
             w=w,
-            **ignored,
         )
         return await self._call(operation, timeout) is not None
 
@@ -280,7 +268,6 @@ class AsyncKvorum:
         context: str | None = None,
         w: Quorum | None = None,
         timeout: Duration | None = None,
-        **ignored: Unpack[IgnoredByDelete],
     ) -> Any:
         """Deletes a key and returns its value, which only one caller gets. Others get `default`."""
         operation = Operation.take(
@@ -290,7 +277,6 @@ class AsyncKvorum:
             if_present=if_present,
             context=context,
             w=w,
-            **ignored,
         )
         entry = await self._call(operation, timeout)
         return entry.value if entry else default
@@ -327,16 +313,33 @@ class AsyncKvorum:
         return await run_batch(self._session(), list(operations), seconds, keeps_order=True)
 
     def entries(
-        self, prefix: str = "", *, after: str | None = None, timeout: Duration | None = None
+        self,
+        prefix: str = "",
+        *,
+        after: str | None = None,
+        readable_only: bool = False,
+        timeout: Duration | None = None,
     ) -> AsyncIterator[Entry]:
-        """Yields the entries with this prefix in UTF-8 byte order. The timeout is for each page."""
-        return self._list(prefix, after=after, values=True, timeout=timeout)
+        """Yields the entries with this prefix in UTF-8 byte order. The timeout is for each page.
+
+        If the account can read only some of them, that raises RejectedError unless `readable_only`.
+        """
+        return self._list(
+            prefix, after=after, values=True, readable_only=readable_only, timeout=timeout
+        )
 
     def keys(
-        self, prefix: str = "", *, after: str | None = None, timeout: Duration | None = None
+        self,
+        prefix: str = "",
+        *,
+        after: str | None = None,
+        readable_only: bool = False,
+        timeout: Duration | None = None,
     ) -> AsyncIterator[str]:
         """Like entries(), without the values."""
-        entries = self._list(prefix, after=after, values=False, timeout=timeout)
+        entries = self._list(
+            prefix, after=after, values=False, readable_only=readable_only, timeout=timeout
+        )
         return (entry.key async for entry in entries)
 
     def watch(
@@ -557,10 +560,18 @@ class AsyncKvorum:
         return True
 
     async def _list(
-        self, prefix: str, *, after: str | None, values: bool, timeout: Duration | None
+        self,
+        prefix: str,
+        *,
+        after: str | None,
+        values: bool,
+        readable_only: bool,
+        timeout: Duration | None,
     ) -> AsyncIterator[Entry]:
         seconds = self._settings.resolve_timeout(timeout)
-        listing = Listing(prefix, after=after, values=values, timeout=seconds)
+        listing = Listing(
+            prefix, after=after, values=values, readable_only=readable_only, timeout=seconds
+        )
         while listing.has_more:
             for entry in await listing.next_page(self._session()):
                 yield entry

@@ -261,6 +261,8 @@ class Attempt:
             return
         request.was_run = True
         if not isinstance(result, KvorumError):
+            if request.path:
+                request.is_partial |= self.exchange.headers.get(b"x-kvorum-partial") == b"true"
             request.record_success(self, result, text)
         elif is_hedged and is_unrepeatable(result):
             request.replay_failure = result

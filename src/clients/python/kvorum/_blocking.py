@@ -8,7 +8,7 @@ from concurrent.futures import Future
 from datetime import datetime
 from typing import Any
 
-from typing_extensions import Self, Unpack
+from typing_extensions import Self
 
 from ._bulk import Listing, run_batch
 from ._deadline import DEFAULT_TIMEOUT
@@ -17,7 +17,7 @@ from ._lease import Lease
 from ._lock import FencedLock
 from ._mirror import Mirror, MirrorOptions, MirrorState, MirrorStatus
 from ._once import DEFAULT_TTL, Once
-from ._operations import UNSET, IgnoredByDelete, IgnoredByExpire, Operation, Outcome, Quorum, Unset
+from ._operations import UNSET, Operation, Outcome, Quorum, Unset
 from ._session import Session
 from ._sessions import Sessions
 from ._settings import File, Settings
@@ -157,8 +157,6 @@ class Kvorum:
         ttl: Duration | None = None,
         expires: datetime | None = None,
         keep_ttl: bool = False,
-        if_match: str | None | Unset = UNSET,
-        if_present: bool = False,
         context: str | None = None,
         content_type: str | None = None,
         w: Quorum | None = None,
@@ -172,8 +170,6 @@ class Kvorum:
             ttl=ttl,
             expires=expires,
             keep_ttl=keep_ttl,
-            if_match=if_match,
-            if_present=if_present,
             context=context,
             content_type=content_type,
             w=w,
@@ -189,8 +185,6 @@ class Kvorum:
         ttl: Duration | None = None,
         expires: datetime | None = None,
         keep_ttl: bool = False,
-        if_absent: bool = False,
-        if_present: bool = False,
         context: str | None = None,
         content_type: str | None = None,
         w: Quorum | None = None,
@@ -204,8 +198,6 @@ class Kvorum:
             ttl=ttl,
             expires=expires,
             keep_ttl=keep_ttl,
-            if_absent=if_absent,
-            if_present=if_present,
             context=context,
             content_type=content_type,
             w=w,
@@ -226,7 +218,6 @@ class Kvorum:
         context: str | None = None,
         w: Quorum | None = None,
         timeout: Duration | None = None,
-        **ignored: Unpack[IgnoredByDelete],
     ) -> None:
         """Deletes a key. Deleting a missing key succeeds."""
         operation = Operation.delete(
@@ -236,7 +227,6 @@ class Kvorum:
             if_present=if_present,
             context=context,
             w=w,
-            **ignored,
         )
         self._call(operation, timeout)
 
@@ -252,7 +242,6 @@ class Kvorum:
         if_present: bool = False,
         w: Quorum | None = None,
         timeout: Duration | None = None,
-        **ignored: Unpack[IgnoredByExpire],
     ) -> bool:
         """Sets the expiry to `ttl` or `expires`, or removes it if there is neither.
 
@@ -267,7 +256,6 @@ class Kvorum:
             if_absent=if_absent,
             if_present=if_present,
             w=w,
-            **ignored,
         )
         return self._call(operation, timeout) is not None
 
@@ -303,7 +291,6 @@ class Kvorum:
         context: str | None = None,
         w: Quorum | None = None,
         timeout: Duration | None = None,
-        **ignored: Unpack[IgnoredByDelete],
     ) -> Any:
         """Deletes a key and returns its value, which only one caller gets. Others get `default`."""
         operation = Operation.take(
@@ -313,7 +300,6 @@ class Kvorum:
             if_present=if_present,
             context=context,
             w=w,
-            **ignored,
         )
         entry = self._call(operation, timeout)
         return entry.value if entry else default
@@ -350,16 +336,33 @@ class Kvorum:
         return self._sessions.run(run_batch, list(operations), seconds, keeps_order=False)
 
     def entries(
-        self, prefix: str = "", *, after: str | None = None, timeout: Duration | None = None
+        self,
+        prefix: str = "",
+        *,
+        after: str | None = None,
+        readable_only: bool = False,
+        timeout: Duration | None = None,
     ) -> Iterator[Entry]:
-        """Yields the entries with this prefix in UTF-8 byte order. The timeout is for each page."""
-        return self._list(prefix, after=after, values=True, timeout=timeout)
+        """Yields the entries with this prefix in UTF-8 byte order. The timeout is for each page.
+
+        If the account can read only some of them, that raises RejectedError unless `readable_only`.
+        """
+        return self._list(
+            prefix, after=after, values=True, readable_only=readable_only, timeout=timeout
+        )
 
     def keys(
-        self, prefix: str = "", *, after: str | None = None, timeout: Duration | None = None
+        self,
+        prefix: str = "",
+        *,
+        after: str | None = None,
+        readable_only: bool = False,
+        timeout: Duration | None = None,
     ) -> Iterator[str]:
         """Like entries(), without the values."""
-        entries = self._list(prefix, after=after, values=False, timeout=timeout)
+        entries = self._list(
+            prefix, after=after, values=False, readable_only=readable_only, timeout=timeout
+        )
         return (entry.key for entry in entries)
 
     def watch(
@@ -548,10 +551,18 @@ class Kvorum:
         return True
 
     def _list(
-        self, prefix: str, *, after: str | None, values: bool, timeout: Duration | None
+        self,
+        prefix: str,
+        *,
+        after: str | None,
+        values: bool,
+        readable_only: bool,
+        timeout: Duration | None,
     ) -> Iterator[Entry]:
         seconds = self._settings.resolve_timeout(timeout)
-        listing = Listing(prefix, after=after, values=values, timeout=seconds)
+        listing = Listing(
+            prefix, after=after, values=values, readable_only=readable_only, timeout=seconds
+        )
         while listing.has_more:
             yield from self._sessions.run(listing.next_page)
 

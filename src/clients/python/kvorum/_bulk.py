@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from urllib.parse import quote, urlencode
 
 from ._admission import Ticket
-from ._errors import KvorumError, UnavailableError, UnknownOutcomeError
+from ._errors import KvorumError, RejectedError, UnavailableError, UnknownOutcomeError
 from ._operations import Operation, Outcome, outcome_of
 from ._request import Request
 from ._session import Session
@@ -115,12 +115,15 @@ def _stops_batch(request: Request) -> bool:
 class Listing:
     """The position in the list of a prefix."""
 
-    def __init__(self, prefix: str, *, after: str | None, values: bool, timeout: float) -> None:
+    def __init__(
+        self, prefix: str, *, after: str | None, values: bool, readable_only: bool, timeout: float
+    ) -> None:
         if prefix is None:
             raise TypeError('A prefix must be a str, got None. The prefix "" lists all keys')
         self._prefix = prefix
         self._after = after
         self._values = values
+        self._readable_only = readable_only
         self._timeout = timeout
         self.has_more = True
 
@@ -135,6 +138,13 @@ class Listing:
         assert page is not None
         if isinstance(page, KvorumError):
             raise page
+        if request.is_partial and not self._readable_only:
+            scope = f' with the prefix "{self._prefix}"' if self._prefix else ""
+            raise RejectedError(
+                f"The account can read only some of the keys{scope}. Use a prefix that it can read "
+                "in full, or set readable_only=True to list only the readable keys",
+                {"code": "forbidden", "status": 403, "requestId": request.request_id},
+            )
         if not page["keys"] and not self._after and str(self._prefix).endswith("*"):
             _logger.warning(
                 "No key begins with %r. A prefix is not a pattern, so leave out the *", self._prefix

@@ -2,7 +2,6 @@
 
 import asyncio
 from concurrent.futures import Future
-from typing import TypedDict
 
 from typing_extensions import Self
 
@@ -10,18 +9,7 @@ from ._errors import UnavailableError
 from ._lease import Lease
 from ._session import Session
 from ._sessions import Sessions
-from ._time import Duration
 from ._with_statement import is_called_by_with_statement
-
-
-class LockOptions(TypedDict, total=False):
-    """The keywords of lock() and try_lock(), for code that passes them on."""
-
-    max_wait: Duration
-    lease: Duration
-    margin: Duration
-    at_least: Duration
-    holder: str
 
 
 class _BaseLock:

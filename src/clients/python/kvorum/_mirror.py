@@ -6,13 +6,13 @@ import logging
 import os
 import weakref
 from collections.abc import Callable, ItemsView, Iterator, Mapping, ValuesView
-from copy import deepcopy
+from copy import copy, deepcopy
 from dataclasses import dataclass, replace
 from typing import Any
 
 from typing_extensions import Self
 
-from ._errors import RejectedError
+from ._errors import KvorumError, RejectedError
 from ._events import WatchEvent
 from ._io.blocking import run_blocking
 from ._session import Session
@@ -84,6 +84,8 @@ class MirrorState:
         self.is_loaded = False
         # Whether open() has returned before the first load, for which reads then do not wait.
         self.has_opened_empty = False
+        # A node's 401 or 403, until the mirror has synchronized again.
+        self.refusal: KvorumError | None = None
         self._bytes = 0
         # During a resync, the keys that it has not named yet.
         self._unconfirmed: set[str] = set()
@@ -133,6 +135,16 @@ class MirrorState:
         else:
             await self._set_status(_stale(str(event.problem)))
 
+    async def on_refusal(self, error: KvorumError) -> bool:
+        if not self.is_loaded and self._inherited is None:
+            return False
+        if not self.refusal:
+            _logger.warning("The mirror of %r is refused. %s", self.options.prefix, error)
+        self.refusal = error
+        self.stream.changed.notify_all()
+        await self._set_status(_stale(str(error)))
+        return True
+
     async def on_failure(self, error: Exception) -> None:
         if self.is_loaded or self.has_opened_empty:
             _logger.warning("The mirror of %r has stopped updating. %s", self.options.prefix, error)
@@ -148,6 +160,7 @@ class MirrorState:
             self._lag = max(0, self._lag + self._listener_time - _SYNCED_INTERVAL)
         self.synced_at = now()
         self._listener_time = 0
+        self.refusal = None
         await self._set_status(_BEHIND if self._lag > HEARTBEAT_TIMEOUT else _CURRENT)
         if not self.is_loaded:
             await self._finish_loading()
@@ -240,6 +253,8 @@ class Mirror(Mapping[str, Any]):
     """A read-only mapping of the keys with a prefix to their values, which a watch keeps current.
 
     Any thread may use it. It hands out copies, so changing a list or dict does not change it.
+    It stays readable in an outage and after close(). While the cluster refuses it, and after any
+    final failure, reads raise the cause.
     """
 
     def __init__(
@@ -307,12 +322,24 @@ class Mirror(Mapping[str, Any]):
         return {key: deepcopy(entries[key].value) for key in sorted(entries)}
 
     def _read(self) -> dict[str, Entry]:
-        if self._is_closed:
-            return self._state.entries
+        if not self._is_closed:
+            self._prepare_read()
+        state = self._state
+        if cause := state.stream.failure or state.refusal:
+            # The traceback of one exception would grow with each read.
+            raise copy(cause)
+        return state.entries
+
+    def _prepare_read(self) -> None:
+        def is_decided() -> bool:
+            return state.is_loaded or state.refusal is not None
+
         self._reopen_after_fork()
         state = self._state
-        if not state.is_loaded and not state.has_opened_empty:
-            run_blocking(state.stream.wait_for(lambda: state.is_loaded, state.options.timeout))
+        if not is_decided() and not state.has_opened_empty:
+            run_blocking(state.stream.wait_for(is_decided, state.options.timeout))
+        if state.stream.failure or state.refusal:
+            return
         is_stale = not state.is_loaded or state.is_behind() or state.transport.is_inherited
         if is_stale and self._warned_for != state.synced_at:
             self._warned_for = state.synced_at
@@ -321,7 +348,6 @@ class Mirror(Mapping[str, Any]):
                 state.options.prefix,
                 state.status().reason,
             )
-        return state.entries
 
     def _reopen_after_fork(self) -> bool:
         """Returns whether this is the first use in a forked child."""
@@ -335,6 +361,7 @@ class Mirror(Mapping[str, Any]):
             inherited=parent.entries,
         )
         state.has_opened_empty = parent.has_opened_empty and not parent.is_loaded
+        state.refusal = parent.refusal
         # Of several threads, only one starts its stream. A mutex might have been inherited locked.
         self._state = self._reopened.setdefault(os.getpid(), state)
         if self._state is state:

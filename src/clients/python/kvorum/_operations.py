@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import datetime, timezone
 from enum import Enum
-from typing import Final, TypedDict
-
-from typing_extensions import Unpack
+from typing import Final
 
 from ._errors import Json, KvorumError, Result
 from ._time import Duration, to_seconds
@@ -28,22 +26,6 @@ class Unset(Enum):
 
 
 UNSET: Final = Unset.UNSET
-
-
-class IgnoredByDelete(TypedDict, total=False):
-    """Options of a put that a delete accepts too, so that callers can pass the same to both."""
-
-    ttl: Duration | None
-    expires: datetime | None
-    keep_ttl: bool
-    content_type: str | None
-
-
-class IgnoredByExpire(TypedDict, total=False):
-    """Options of a put that a change of the expiry accepts too."""
-
-    context: str | None
-    content_type: str | None
 
 
 class Operation:
@@ -113,9 +95,7 @@ class Operation:
         if_present: bool = False,
         context: str | None = None,
         w: Quorum | None = None,
-        **ignored: Unpack[IgnoredByDelete],
     ) -> Operation:
-        _check_keywords("delete", ignored, IgnoredByDelete)
         options: Json = {"context": context, "w": w}
         options |= _condition_options(if_match, if_absent=if_absent, if_present=if_present)
         return Operation("delete", key, options)
@@ -131,9 +111,7 @@ class Operation:
         if_absent: bool = False,
         if_present: bool = False,
         w: Quorum | None = None,
-        **ignored: Unpack[IgnoredByExpire],
     ) -> Operation:
-        _check_keywords("expire", ignored, IgnoredByExpire)
         options: Json = {"w": w}
         options |= expiry_options(ttl, expires, keep_ttl=keep_ttl) or {"ttl": "none"}
         options |= _condition_options(if_match, if_absent=if_absent, if_present=if_present)
@@ -163,9 +141,7 @@ class Operation:
         if_present: bool = False,
         context: str | None = None,
         w: Quorum | None = None,
-        **ignored: Unpack[IgnoredByDelete],
     ) -> Operation:
-        _check_keywords("take", ignored, IgnoredByDelete)
         options: Json = {"take": True, "context": context, "w": w}
         options |= _condition_options(if_match, if_absent=if_absent, if_present=if_present)
         return Operation("delete", key, options)
@@ -240,9 +216,3 @@ def _condition_options(if_match: str | None | Unset, *, if_absent: bool, if_pres
             raise ValueError("Set either if_match or if_present")
         options["ifMatch"] = if_match
     return options
-
-
-def _check_keywords(method: str, keywords: Mapping[str, object], allowed: type) -> None:
-    for keyword in keywords:
-        if keyword not in allowed.__annotations__:
-            raise TypeError(f"{method}() got an unexpected keyword argument {keyword!r}")

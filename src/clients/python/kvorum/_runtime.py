@@ -6,13 +6,11 @@ suspends them. The one for threads blocks instead, so they run to their end with
 
 import math
 from collections.abc import Callable, Coroutine, Sequence
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 
 from ._http import Exchange
+from ._settings import Settings
 from ._time import now
-
-if TYPE_CHECKING:
-    from ._settings import Settings
 
 Work = Callable[[], Coroutine[Any, Any, None]]
 
@@ -54,7 +52,7 @@ class Runtime(Protocol):
     # Whether a key's backlog is sent in pipelines. That of threads cannot outgrow their number.
     uses_pipelines: bool
 
-    def __init__(self, settings: "Settings") -> None: ...
+    def __init__(self, settings: Settings) -> None: ...
 
     def event(self) -> Event: ...
 

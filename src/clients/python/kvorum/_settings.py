@@ -1,13 +1,13 @@
 """A client's arguments, checked and resolved once, so that a forked child sees the same."""
 
 import os
+import re
 import ssl
 from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 
 from ._endpoints import parse_urls
 from ._time import Duration, to_seconds
-from ._token import check_token
 
 File = str | os.PathLike[str]
 
@@ -58,8 +58,8 @@ class Settings:
         self.token_supplier: Callable[[], object] | None = None
         if token_file is not None:
             path = Path(token_file).absolute()
-            self.token_supplier = lambda: path.read_text("utf-8-sig")
-            self.token = check_token(self.token_supplier())
+            self.token_supplier = lambda: _read_token(path)
+            self.token = _read_token(path)
         elif callable(token):
             self.token_supplier = token
         elif token is not None:
@@ -67,6 +67,23 @@ class Settings:
 
     def resolve_timeout(self, timeout: Duration | None) -> float:
         return self.timeout if timeout is None else to_seconds("timeout", timeout)
+
+
+def check_token(token: object) -> str:
+    if not isinstance(token, str) or not re.fullmatch(r"[!-~]+", token.strip()):
+        raise ValueError("A token must be one word of printable ASCII characters")
+    return token.strip()
+
+
+def _read_token(path: Path) -> str:
+    try:
+        return check_token(path.read_text("utf-8-sig"))
+    except ValueError:
+        # A UnicodeDecodeError would carry the file's bytes.
+        raise ValueError(
+            f"The token file {path} must hold one word of printable ASCII characters. "
+            "Check its content, and save it as UTF-8"
+        ) from None
 
 
 def _create_ssl_context(

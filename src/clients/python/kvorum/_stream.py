@@ -26,6 +26,9 @@ HEARTBEAT_TIMEOUT = 15
 # A node may need half a minute to load a large prefix.
 _MAX_STALE_IN_A_ROW = 6
 _TEMPORARY_REJECTIONS = {"too_many_failed_logins", "level_not_reached"}
+# Nodes count each refused token as a failed login, so a refused stream returns slowly.
+_FIRST_PAUSE_AFTER_REFUSAL = 1
+_LONGEST_PAUSE_AFTER_REFUSAL = 30
 _CHECK_INTERVAL = 0.1
 _PROBE_INTERVAL = 0.5
 
@@ -85,6 +88,9 @@ class Subscriber(Protocol):
     async def on_event(self, event: WatchEvent) -> None:
         """The stream waits for this."""
 
+    async def on_refusal(self, error: KvorumError) -> bool:
+        """A node has refused the account. Returns whether to keep reconnecting."""
+
     async def on_failure(self, error: Exception) -> None:
         """The stream has ended for good."""
 
@@ -135,6 +141,7 @@ class Stream:
         self._last_problem: KvorumError = UnavailableError("No node began the watch in time")
         self._progress_at = now()
         self._rounds = 0
+        self._refusals = 0
         self._stale_in_a_row = 0
 
     def has_ended(self) -> bool:
@@ -206,8 +213,18 @@ class Stream:
 
     async def _keep_connecting(self) -> None:
         while not self.has_ended():
-            await self._try_each_endpoint()
-            pause = backoff(self._rounds, first=0.1, longest=2)
+            try:
+                await self._try_each_endpoint()
+                pause = backoff(self._rounds, first=0.1, longest=2)
+            except KvorumError as error:
+                if error.status not in (401, 403) or not await self._subscriber.on_refusal(error):
+                    raise
+                pause = backoff(
+                    self._refusals,
+                    first=_FIRST_PAUSE_AFTER_REFUSAL,
+                    longest=_LONGEST_PAUSE_AFTER_REFUSAL,
+                )
+                self._refusals += 1
             await self.changed.wait_for(self.has_ended, now() + pause)
             self._rounds += 1
 
@@ -318,7 +335,7 @@ class Stream:
             self._stale_in_a_row = 0
             self._progress_at = now()
         if event.type == "synced":
-            self._rounds = 0
+            self._rounds = self._refusals = 0
             self._has_replaced_token = False
         self._last_id = event.id or self._last_id
         await self._subscriber.on_event(event)

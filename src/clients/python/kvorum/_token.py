@@ -1,11 +1,11 @@
 """The bearer token and its refresh. No message shows a token."""
 
 import math
-import re
 from collections.abc import Callable
 
 from ._errors import UnavailableError
 from ._runtime import Condition, Runtime
+from ._settings import check_token
 from ._time import now
 
 _REFRESH_INTERVAL = 1
@@ -16,12 +16,6 @@ _MAX_RUNNING_REFRESHES = 8
 # failed login. A forked child begins with the token that the client was created with.
 _FAST_REFRESH = 0.02
 _GRACE = 0.25
-
-
-def check_token(token: object) -> str:
-    if not isinstance(token, str) or not re.fullmatch(r"[!-~]+", token.strip()):
-        raise ValueError("A token must be one word of printable ASCII characters")
-    return token.strip()
 
 
 class Token:

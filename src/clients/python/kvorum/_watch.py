@@ -5,7 +5,7 @@ from collections.abc import AsyncIterator, Iterator
 
 from typing_extensions import Self
 
-from ._errors import RejectedError
+from ._errors import KvorumError, RejectedError
 from ._events import WatchEvent
 from ._io.blocking import run_blocking
 from ._session import Session
@@ -89,6 +89,9 @@ class EventQueue:
         await self._stream.changed.wait_for(
             lambda: len(self._events) < _MAX_BUFFERED_EVENTS or self._stream.has_ended()
         )
+
+    async def on_refusal(self, error: KvorumError) -> bool:
+        return False
 
     async def on_failure(self, error: Exception) -> None:
         """take() raises the error once it has handed out the events before it."""

@@ -206,6 +206,8 @@ class _Handler(BaseHTTPRequestHandler):
         )
         while isinstance(piece, bytes):
             self.wfile.write(piece)
+            if piece.startswith(b"event: error"):
+                return
             piece = self.server.stream.get()
 
     def do_POST(self) -> None:

@@ -388,6 +388,13 @@ def test_tls_tokens_and_certificates(key: str) -> None:
         assert pytest.raises(RejectedError, kv.put, key, 1).value.code == "forbidden"
         assert kv.once("app/once/" + key, lambda: 1) == 1
         assert pytest.raises(RejectedError, kv.watch, key).value.code == "forbidden"
+        assert list(kv.keys("app/" + key)) == ["app/" + key]
+        assert "app/" + key in kv.keys(readable_only=True)
+        pytest.raises(RejectedError, list, kv.keys()).match(
+            "only some of the keys. .*readable_only"
+        )
+        partial = pytest.raises(RejectedError, list, kv.entries("ap"))
+        assert partial.match('the prefix "ap"') and partial.value.code == "forbidden"
     certificate = files / "client-shop.pem", files / "client-shop-key.pem"
     with Kvorum(node, authorities=files / "ca.pem", certificate=certificate, timeout=LONG) as kv:
         assert kv.add(key) == 1

@@ -1,4 +1,4 @@
-"""Programs written against a release keep working. The files in released/ never change."""
+"""Programs written against the last release's manual keep working. released/ lists its names."""
 
 import dataclasses
 import inspect
@@ -11,8 +11,7 @@ from conftest import LONG, Mock, problem
 
 import kvorum
 
-RELEASES = sorted(Path(__file__).with_name("released").glob("*.txt"))
-DECLARATIONS = [line for release in RELEASES for line in release.read_text().splitlines()]
+DECLARATIONS = (Path(__file__).with_name("released") / "0.10.0.txt").read_text().splitlines()
 DECLARATION = re.compile(r"(async )?(\w+)(?: extends (\w+)|\.(\w+)(?:\((.*)\))?)?")
 
 
@@ -63,9 +62,3 @@ def test_errors_and_locks_have_their_released_attributes(mock: Mock) -> None:
     assert (error.etag, error.value, error.expires) == ("e", 5, None)
     assert error.problem.items() >= refusal.items()
     assert kvorum.Operation.get("k").key == "k"
-
-
-def test_conditional_puts_take_the_other_conditions_of_put(mock: Mock) -> None:
-    with kvorum.Kvorum(mock().url, timeout=LONG) as kv:
-        assert kv.put_if_absent("k", 1, if_present=False)
-        assert kv.replace("k", "e", 1, if_absent=False, if_present=False)

@@ -79,3 +79,21 @@ os.wait() if os.fork() else kv.get("k")
     node = mock()
     assert run_program(code, node) == ("", "")
     assert {item["authorization"] for item in node.items} == {"Bearer valid"}
+
+
+@pytest.mark.parametrize("encoding", ["utf-16", "utf-16-le", "cp1252"])
+def test_a_token_file_that_is_not_utf_8_is_named_with_the_remedy(
+    tmp_path: Path, encoding: str
+) -> None:
+    file = tmp_path / "token"
+    file.write_text("secret\u00a0" if encoding == "cp1252" else "secret", encoding)
+    message = str(pytest.raises(ValueError, Kvorum, token_file=file).value)
+    assert str(file) in message and "save it as UTF-8" in message and "secret" not in message
+
+
+def test_a_token_file_may_have_a_byte_order_mark_and_a_line_end(mock: Mock, tmp_path: Path) -> None:
+    node = mock()
+    (tmp_path / "token").write_bytes(b"\xef\xbb\xbfsecret\r\n")
+    with Kvorum(node.url, token_file=tmp_path / "token", timeout=LONG) as kv:
+        kv.get("k")
+    assert node.items[0]["authorization"] == "Bearer secret"

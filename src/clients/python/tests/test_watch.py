@@ -105,15 +105,52 @@ def test_a_mirror_ignores_only_the_timestamp_of_a_repeated_etag(mock: Mock) -> N
     assert values == ["1", "2", "2", "2", 3]
 
 
-def test_a_mirror_outlives_a_failing_listener_but_not_an_error_event(mock: Mock) -> None:
+def test_a_mirror_outlives_a_failing_listener(mock: Mock) -> None:
     node = mock()
-    node.send(
-        event("synced", id="1"), put("a"), put("b"), event("error", problem(403, "forbidden"))
-    )
+    node.send(event("synced", id="1"), put("a"), put("b"))
     with Kvorum(node.url, timeout=LONG) as kv:
         mirror = kv.mirror(on_change=lambda *_: 1 / 0)
+        until(lambda: "b" in mirror)
+        assert mirror.is_current()
+
+
+@pytest.mark.parametrize(("status", "code"), [(401, "unauthenticated"), (403, "forbidden")])
+def test_a_refused_mirror_raises_the_cause_until_it_has_synchronized_again(
+    mock: Mock, connect: Connect, monkeypatch: pytest.MonkeyPatch, status: int, code: str
+) -> None:
+    monkeypatch.setattr("kvorum._stream._FIRST_PAUSE_AFTER_REFUSAL", 0.001)
+    node = mock()
+    node.send(put("a"), event("synced", id="1"))
+    mirror = connect(node.url).mirror()
+    node.greetings = [event("error", problem(status, code))] * 2
+    node.send(event("error", problem(status, code)))
+    until(lambda: len(node.watches) == 4)
+    node.send(503)
+    until(lambda: len(node.watches) == 5)
+    for read in (lambda: mirror.get("a", 0), mirror.items, lambda: "a" in mirror):
+        assert pytest.raises(RejectedError, read).value.code == code
+    assert not mirror.is_current() and not mirror.status().has_ended
+    node.send(put("a", 2), event("synced", id="2"))
+    until(mirror.is_current)
+    assert mirror["a"] == 2
+
+
+def test_a_mirror_that_has_failed_for_good_raises_the_cause(mock: Mock) -> None:
+    node = mock()
+    node.send(event("synced", id="1"), put("a"), put("b", "x" * 5000))
+    with Kvorum(node.url, timeout=LONG) as kv:
+        mirror = kv.mirror(max_bytes=5000)
         until(lambda: mirror.status().has_ended)
-    assert list(mirror) == ["a", "b"] and "forbidden" in mirror.status().reason
+        pytest.raises(RejectedError, mirror.get, "a").match("max_bytes")
+
+
+def test_a_mirror_stays_readable_in_an_outage_and_after_close(mock: Mock) -> None:
+    node = mock()
+    node.send(put("a"), event("synced", id="1"), None, 503)
+    with Kvorum(node.url, timeout=LONG) as kv, kv.mirror() as mirror:
+        until(lambda: len(node.watches) == 3)
+        assert mirror["a"] == 1 and not mirror.is_current()
+    assert mirror["a"] == 1
 
 
 def test_a_mirror_is_not_current_while_its_events_wait_behind_a_slow_listener(
