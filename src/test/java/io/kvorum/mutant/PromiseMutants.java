@@ -47,7 +47,7 @@ final class PromiseMutants {
                             "wallMillis, hasRestartPromise && wallMillis < unsynced.restartMillis() + 10_000,")
                     .caughtByTest(RESTARTS, "the history stays linearizable"),
             Mutant.of("agreement-hides-restart-promise", "A read skips its round whenever all replicas agree.")
-                    .in(READ, "(votes.hasRoomForRound() || !votes", "(!votes")
+                    .in(READ, "(votes.hasRoomForRound() || (", "((")
                     .caughtByTest(RESTARTS, "the history stays linearizable"),
             Mutant.of(
                             "full-disk-hides-restart-promise",
@@ -57,9 +57,9 @@ final class PromiseMutants {
             Mutant.of("restart-promise-blocks-full-reads", "After a crash, reads need a round even on full disks.")
                     .in(ACCEPTOR, "capacity.refusesValues()", "false")
                     .caughtByTest(RESTARTS, "requests may fail during faults"),
-            Mutant.of("plain-read-renews-timestamp", "After most replicas have crashed, a plain read runs a round.")
-                    .in(READ, "return !isPlain && ", "return ")
-                    .caughtByTest(RESTARTS, "the value stays the same"),
+            Mutant.of("plain-read-ignores-restart-promise", "A plain read ignores a restart promise.")
+                    .in(READ, "return votes.mayMissPromise()", "return !isPlain && votes.mayMissPromise()")
+                    .caughtByTest(RESTARTS, "the history stays linearizable"),
             Mutant.of("one-crash-costs-rounds", "A read does not wait for a majority without a restart promise.")
                     .in(READ, "votes.awaitsVotes()", "false")
                     .caughtByTest(RESTARTS, "it only costs time"),

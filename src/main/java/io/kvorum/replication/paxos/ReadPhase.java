@@ -12,12 +12,11 @@ import io.vertx.core.Promise;
 /**
  * One attempt of a {@link Proposer} to read a majority without a round.
  *
- * <p>A linearizable read settles whether a write of unknown outcome counts, because that write's open promise makes it run a round.
+ * <p>A read settles whether a write of unknown outcome counts, because that write's open promise makes it run a round.
  * An acceptor with a restart promise may have lost such a promise for any key. A round for each key would be costly, so
  * the read waits briefly for a majority without those acceptors.
  *
- * <p>A plain read ignores restart promises. It need not settle anything, and a round would give the value a new timestamp.
- * Used once, on the coordinator's loop.
+ * <p>Used once, on the coordinator's loop.
  */
 final class ReadPhase {
     /** About as long as the round that the wait may save. That round also spares the key's later reads the wait. */
@@ -29,16 +28,12 @@ final class ReadPhase {
     private final AcceptorCalls acceptors;
     private final Scheduler scheduler;
 
-    /** Whether the client asked for a plain read, and the key turned out to be reserved. */
-    private final boolean isPlain;
-
     /** Completes when no further vote is worth waiting for. */
     private final Promise<VoteTally> enough = Promise.promise();
 
-    ReadPhase(AcceptorCalls acceptors, Scheduler scheduler, boolean isPlain) {
+    ReadPhase(AcceptorCalls acceptors, Scheduler scheduler) {
         this.acceptors = acceptors;
         this.scheduler = scheduler;
-        this.isPlain = isPlain;
     }
 
     /** Like {@link AcceptorCalls#broadcast}. */
@@ -56,7 +51,6 @@ final class ReadPhase {
             return;
         }
         boolean mayBeSpared = votes.verdict() == Verdict.REACHED
-                && !isPlain
                 && votes.mayMissPromise()
                 && votes.isReadableWithoutWriteBack()
                 && votes.awaitsVotes();
@@ -70,9 +64,10 @@ final class ReadPhase {
 
     /**
      * Whether a lost promise may call for a round. Agreement of all acceptors does not rule that out, since the write
-     * may still be in transit. But full disks must serve reads, so there it has to do.
+     * may still be in transit. But full disks must serve reads, so there it has to do. A plain read, which promises
+     * less, is served there even while an acceptor is absent.
      */
     static boolean needsRound(VoteTally votes, boolean isPlain) {
-        return !isPlain && votes.mayMissPromise() && (votes.hasRoomForRound() || !votes.isGrantedByAll());
+        return votes.mayMissPromise() && (votes.hasRoomForRound() || (!isPlain && !votes.isGrantedByAll()));
     }
 }

@@ -10,6 +10,8 @@ import io.kvorum.version.Versioned;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads and purges of a key that was last written before its replicas crashed. */
 @Tag("medium")
@@ -47,23 +49,25 @@ class RestartPromiseSchedulesTest {
         return key.call(key.a, READ).value();
     }
 
-    @Test
-    void a_read_long_after_the_crash_settles_a_write_of_unknown_outcome() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_read_long_after_the_crash_settles_a_write_of_unknown_outcome(boolean isPlain) {
         leaveWriteOnIsolatedReplica();
         script.advance(2_000);
         key.readNeighbour();
         script.advance(15_000);
 
-        assertThat(key.call(key.a, READ).value()).isEqualTo("old");
+        assertThat(key.call(key.a, isPlain ? GET : READ).value()).isEqualTo("old");
         assertThat(readWithoutB()).isEqualTo("old");
     }
 
-    @Test
-    void a_read_settles_a_write_that_has_reached_no_replica_yet() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_read_settles_a_write_that_has_reached_no_replica_yet(boolean isPlain) {
         losePromisesOfWrite();
         script.advance(2_000);
 
-        assertThat(key.call(key.a, READ).value()).isEqualTo("old");
+        assertThat(key.call(key.a, isPlain ? GET : READ).value()).isEqualTo("old");
         script.deliver(key.calls("Y>C accept"));
         assertThat(readWithoutB()).isEqualTo("old");
     }
@@ -79,16 +83,15 @@ class RestartPromiseSchedulesTest {
     }
 
     @Test
-    void plain_reads_leave_the_timestamp_as_it_is_after_all_replicas_have_crashed() {
-        Versioned before = key.stateAt(key.a);
+    void only_the_first_read_runs_a_round_after_all_replicas_have_crashed() {
         key.restart(key.a, key.b, key.c);
         script.awaitMembers(1, 2, 3, 4, 5);
-
-        for (int at = 1; at <= 5; at++) {
-            assertThat(key.call(at, GET).value()).isEqualTo("old");
-        }
+        assertThat(key.call(key.a, GET).etag()).isEqualTo(old.etag());
         script.advance(50);
-        assertThat(key.stateAt(key.a)).isEqualTo(before);
+        Versioned settled = key.stateAt(key.a);
+
+        assertEveryNodeReads();
+        assertThat(key.stateAt(key.a)).isEqualTo(settled);
     }
 
     @Test
