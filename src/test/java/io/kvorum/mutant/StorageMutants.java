@@ -211,6 +211,12 @@ final class StorageMutants {
                     .in(WRITER, "disk.requireNotReplaced();", "")
                     .caughtByTest(
                             "sim.mistakes.MovedDirectorySchedulesTest", "other replicas hide the loss of one log"),
+            Mutant.of("counter-ignores-the-clock", "A node on a copy of its files counts on from the copy's last dot.")
+                    .in("storage/engine/Minter.java", "Math.max(counter + 1, now)", "counter + 1")
+                    .caughtByTest("sim.expiry.CopySchedulesTest", "all nodes must stop for their copies"),
+            Mutant.of("actor-kept-ahead-of-the-clock", "A counter that is ahead of the clock keeps its actor.")
+                    .in("storage/engine/Minter.java", "counter > now + MAX_AHEAD", "false")
+                    .caughtByTest("sim.expiry.CopySchedulesTest", "all nodes must stop for their copies"),
             Mutant.of("actor-kept-after-a-full-disk", "After a batch was dropped its dots are counted on from.")
                     .in(ENGINE, "            minter.renewActor();\n            if (cause", "            if (cause")
                     .caughtByTest(

@@ -84,7 +84,7 @@ public final class StorageEngine {
                 () -> copies.reduce(reserve.getAsLong()),
                 recovered.usableBytes());
         this.wal = new Wal(ports.background(), ports.scheduler(), settings, writer, space::sampled, new WalOwner());
-        this.minter = new Minter(settings.nodeId(), ports.entropy(), listener, recovered);
+        this.minter = new Minter(settings.nodeId(), ports.clock(), ports.entropy(), listener, recovered);
         this.hybridClock = new HybridClock(ports.clock()::wallMillis, settings.maxSkewMillis());
         hybridClock.observe(recovered.maxTimestamp());
         this.lists = new Lists(ports.scheduler());

@@ -17,6 +17,7 @@ import io.kvorum.sim.faults.FaultInjector;
 import io.kvorum.testing.Requests;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.WriteId;
+import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -38,8 +39,11 @@ class DistanceTest {
     private static final long ROUND_TRIP_NANOS = 20_000_000;
     private static final int CALLS_PER_SECOND = 400;
 
+    /** The default. The simulation's own 8 KiB would limit the calls in flight to fewer than a burst has. */
+    private static final JsonObject BATCH_SIZE = JsonObject.of("limits", JsonObject.of("batchBytes", 8_388_608));
+
     private final SimCluster cluster =
-            new SimCluster(SimSettings.ofThreeNodes(), Collections.nCopies(3, SimBuild.TODAY), 1, null);
+            new SimCluster(SimSettings.ofThreeNodes(), BATCH_SIZE, Collections.nCopies(3, SimBuild.TODAY), 1, null);
     private final Random random = new Random(1);
     private final SimClient reader = new SimClient(cluster, "reader", random);
     private final RegisterClient writer = new RegisterClient(cluster, random);

@@ -35,6 +35,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StorageEngineTest {
     private final FaultyDisk disk = new FaultyDisk();
@@ -252,18 +254,55 @@ class StorageEngineTest {
     void a_node_that_forgot_its_own_dots_becomes_another_actor() {
         rig.put("k", "1");
         String before = rig.engine.actor();
-        rig.engine.appender().merge(foreign("k", before, 100, now(), "from a life that was restored over"));
+        rig.engine
+                .appender()
+                .merge(foreign(
+                        "k",
+                        before,
+                        rig.engine.mintDot().counter() + 100,
+                        now(),
+                        "from a life that was restored over"));
         assertThat(rig.engine.actor()).isNotEqualTo(before).startsWith("node1@");
         assertThat(rig.notices).singleElement().asString().contains("missing one of this node's earlier writes");
         rig.put("k", "2");
         assertThat(rig.value("k")).isEqualTo("2");
 
         String second = rig.engine.actor();
-        ContextToken seen = new ContextToken(VectorClock.of(new Dot(second, 50)), HybridTimestamp.ZERO);
+        ContextToken seen = new ContextToken(
+                VectorClock.of(new Dot(second, rig.engine.mintDot().counter() + 50)), HybridTimestamp.ZERO);
         rig.append("k", "3", seen);
         assertThat(rig.engine.actor()).isNotEqualTo(second);
         rig.runUntilIdle();
         assertThat(rig.value("k")).isEqualTo("3");
+    }
+
+    @Test
+    void a_dot_that_the_counter_has_skipped_counts_as_forgotten() {
+        Dot first = rig.engine.mintDot();
+        rig.engine.appender().merge(foreign("k", first.actor(), first.counter() - 1, now(), "lost with a copy"));
+
+        assertThat(rig.engine.actor()).isNotEqualTo(first.actor());
+    }
+
+    @Test
+    void only_a_clock_that_goes_back_by_more_than_a_second_costs_a_new_actor() {
+        long began = rig.clock.wallMillis();
+        Dot first = rig.engine.mintDot();
+
+        rig.clock.setWallMillis(began - 900);
+        assertThat(rig.engine.mintDot()).isEqualTo(new Dot(first.actor(), first.counter() + 1));
+        rig.clock.setWallMillis(began - 1_100);
+        assertThat(rig.engine.mintDot().actor()).isNotEqualTo(first.actor());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-86_400_000, 253_402_300_800_000L})
+    void counters_are_exact_json_numbers_under_any_clock(long wallMillis) {
+        rig.clock.setWallMillis(wallMillis);
+        Dot first = rig.engine.mintDot();
+
+        assertThat(first.counter()).isBetween(1L, (1L << 53) - 1_000_000);
+        assertThat(rig.engine.mintDot()).isEqualTo(new Dot(first.actor(), first.counter() + 1));
     }
 
     @Test

@@ -78,7 +78,7 @@ class SmallFilesTest {
         rig.put("a", "1");
         rig.put("b", "2");
         try {
-            new CleanMarker(rig.engine.actor(), 2, 2).write(disk);
+            new CleanMarker(rig.engine.actor(), rig.engine.mintDot().counter(), 2).write(disk);
         } catch (IOException e) {
             throw new AssertionError(e);
         }
