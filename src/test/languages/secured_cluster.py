@@ -61,7 +61,7 @@ class SecuredCluster(Nodes):
             # A larger cache would still be filling at the end, and look like a leak.
             settings |= {"storage.engine": "disk", "storage.cacheBytes": "16MiB"}
         peers = ",".join(f"{peer}={address}" for peer, address in self._founders.items() if peer != node)
-        seeds = ["--peers", peers, "--set", "cluster.founders=all"] if node in FOUNDERS else ["--join", self._address(PERMANENT[0])]
+        seeds = ["--peers", peers] if node in FOUNDERS else ["--join", self._address(PERMANENT[0])]
         await self._launch(node, [*seeds, *(f"--set={name}={value}" for name, value in settings.items())], MEASURED_JAVA)
 
     async def until_whole(self) -> None:

@@ -134,7 +134,9 @@ public final class ConfigLoader {
 
     /** A configuration with these overrides; see {@link KvorumConfig#with}. */
     static KvorumConfig override(KvorumConfig base, JsonObject overrides) {
-        return new ConfigLoader(base.settings()).readCode(overrides).finish();
+        Settings settings = base.settings();
+        base.quorum().removeDerived(settings);
+        return new ConfigLoader(settings).readCode(overrides).finish();
     }
 
     private KvorumConfig finish() {

@@ -25,11 +25,9 @@ final class ConfigWarnings {
 
     private static void access(KvorumConfig config, List<String> warnings) {
         HttpConfig http = config.http();
-        if (http.listensBeyondLoopback() && !config.namesAccounts()) {
-            warnings.add("http.host is " + http.host()
-                    + " and authentication is off: anyone who can reach port " + http.port()
-                    + " can read and change everything. " + AccessConfig.HOW_TO_CLOSE);
-        } else if (http.listensBeyondLoopback() && !config.tls().isOn()) {
+        if (http.listensBeyondLoopback()
+                && config.namesAccounts()
+                && !config.tls().isOn()) {
             warnings.add("tls.mode is off and http.host is " + http.host()
                     + ": anyone on the network can intercept tokens and values. Set tls.mode, tls.certificateFile"
                     + " and tls.keyFile.");

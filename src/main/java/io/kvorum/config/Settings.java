@@ -53,6 +53,11 @@ final class Settings {
         return put(field, value, DEFAULT);
     }
 
+    /** Removes the value, so that a default can take its place. */
+    void remove(ConfigField<?> field) {
+        settings.remove(field.path());
+    }
+
     /** Records that a source gave an invalid value. */
     void putBad(ConfigField<?> field, Source source) {
         settings.put(field.path(), new Setting(null, source, false));

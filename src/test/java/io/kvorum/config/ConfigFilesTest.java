@@ -71,8 +71,7 @@ class ConfigFilesTest {
             others.remove(self);
             assertThat(config.node()).isEqualTo(new NodeConfig(self.id(), "kv-data", null, null));
             assertThat(config.http().advertisedAddress()).isEqualTo(self.address());
-            assertThat(config.cluster())
-                    .isEqualTo(new ClusterConfig("kvorum", others, 150, null, null, Founders.MAJORITY));
+            assertThat(config.cluster()).isEqualTo(new ClusterConfig("kvorum", others, 150, null, null, Founders.ALL));
             assertThat(config.quorum()).isEqualTo(new QuorumConfig(3, 2, 2, 2000, 30_000, 1000, true, true));
         }
     }

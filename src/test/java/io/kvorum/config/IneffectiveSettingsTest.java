@@ -21,7 +21,7 @@ class IneffectiveSettingsTest {
             wal.fsyncIntervalMs=5                    | wal.fsyncIntervalMs has       | wal.fsync=interval
             limits.siblings=5                        | limits.siblings has           | conflicts=siblings
             limits.watchBytes=9000 limits.followers=0 | limits.watchBytes has        | limits.followers=1
-            cluster.founders=all cluster.join=a:1    | cluster.founders has          | cluster.join=
+            cluster.founders=majority cluster.join=a:1 | cluster.founders has          | cluster.join=
             log.slowMs=5 log.level=error             | log.slowMs has                | log.level=warn
             log.keys=all log.requests=none log.slowMs=0 | log.keys has               | log.slowMs=1
             tls.certificateFile=c tls.keyFile=k      | tls.certificateFile and tls.keyFile have | tls.mode=optional

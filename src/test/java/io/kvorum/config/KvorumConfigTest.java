@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.kvorum.cluster.Member;
+import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.storage.FsyncPolicy;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -63,8 +64,24 @@ class KvorumConfigTest {
                 .isEqualTo(
                         new HttpConfig("127.0.0.1", 0, null, 60_000, SocketTransport.AUTO, List.of(), List.of(), true));
         assertThat(derived.cluster().peers()).isEmpty();
-        assertThat(derived.quorum()).isEqualTo(base.quorum());
+        assertThat(derived.limits()).isEqualTo(base.limits());
         assertThat(base.http().port()).isEqualTo(8080);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+                    {}                                         | {"cluster": {PEERS}}         | 3 | 2 | 2
+                    {}                                         | {"cluster": {"join": "a:1"}} | 3 | 2 | 2
+                    {"quorum": {"n": 1}}                       | {"cluster": {PEERS}}         | 1 | 1 | 1
+                    {"cluster": {PEERS}}                       | {"cluster": {"peers": []}}   | 1 | 1 | 1
+                    {"cluster": {PEERS}, "quorum": {"w": 3}}   | {"repair": "blocking"}       | 3 | 3 | 2
+                    {"cluster": {PEERS}, "quorum": {"r": 1}}   | {"quorum": {"n": 5}}         | 5 | 3 | 1
+                    """)
+    void overrides_derive_the_quorums_that_nobody_has_given(String base, String overrides, int n, int w, int r) {
+        KvorumConfig config = ConfigLoader.fromJson(base.replace("PEERS", PEERS))
+                .with(new JsonObject(overrides.replace("PEERS", PEERS)));
+
+        assertThat(config.quorum().spec()).isEqualTo(new QuorumSpec(n, w, r));
     }
 
     @Test
@@ -137,7 +154,7 @@ class KvorumConfigTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "{\"http\": {\"host\": \"10.0.0.7\"}} | http.host is 10.0.0.7 and authentication is off",
+                "{\"http\": {\"host\": \"10.0.0.7\"}, \"access\": {\"accountsFile\": \"a\"}} | tls.mode is off and http.host is 10.0.0.7",
                 "{\"quorum\": {\"n\": 3, \"w\": 1, \"r\": 2}, \"cluster\": {PEERS}} | quorum.w (1) + quorum.r (2) is not greater than quorum.n (3)",
                 "{\"quorum\": {\"n\": 3}} | quorum.n is 3, but only 1 member is configured: requests with a quorum greater than 1",
                 "{\"quorum\": {\"n\": 5, \"w\": 3}, \"cluster\": {PEERS}} | quorum.n is 5, but only 3 members are configured: each key",
@@ -161,9 +178,9 @@ class KvorumConfigTest {
     }
 
     @Test
-    void wildcard_without_an_advertised_address_warns_of_both_risks() {
+    void wildcard_without_an_advertised_address_is_warned_of() {
         KvorumConfig config = ConfigLoader.fromJson(new JsonObject("{\"http\": {\"host\": \"0.0.0.0\"}}"));
-        assertThat(config.warnings()).hasSize(2).last().asString().contains("http.advertised is not set");
+        assertThat(config.warnings()).singleElement().asString().contains("http.advertised is not set");
     }
 
     @Test

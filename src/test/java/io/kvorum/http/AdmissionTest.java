@@ -52,7 +52,7 @@ class AdmissionTest {
             assertThat(api.send("GET", "/health/live").status()).isEqualTo(200);
             assertThat(api.send("GET", "/health/ready").status()).isEqualTo(200);
             assertThat(api.send("GET", "/metrics").text()).contains("kvorum_http_requests_in_flight 2.0");
-            assertThat(api.send("GET", "/internal/ping").status()).isEqualTo(204);
+            assertThat(api.send("GET", "/internal/ping").status()).isEqualTo(200);
 
             answer.complete(ApiFixture.read("a", Versioned.empty()));
             assertThat(first.read().status()).isEqualTo(404);

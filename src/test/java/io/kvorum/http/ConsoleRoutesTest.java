@@ -162,7 +162,7 @@ class ConsoleRoutesTest {
                             "http.hosts",
                             "accounts",
                             "proxy_set_header Host $host"));
-            assertThat(under(api, "kv.example", "/internal/ping").status()).isEqualTo(204);
+            assertThat(under(api, "kv.example", "/internal/ping").status()).isEqualTo(200);
         }
     }
 

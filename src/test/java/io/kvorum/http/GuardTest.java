@@ -45,7 +45,7 @@ class GuardTest {
                             "10.1.2.3",
                             "[::1]:80",
                             "node1.internal"))
-                    .allMatch(host -> under(api, host, "/internal/ping") == 204);
+                    .allMatch(host -> under(api, host, "/internal/ping") == 200);
             assertThat(List.of("evil.example", "kv.example.com.evil.example", "127.0.0.1.evil.example"))
                     .allMatch(host -> under(api, host, "/internal/ping") == 403 && under(api, host, "/kv/k") == 403);
             assertThat(under(api, "balancer.example", "/health/ready")).isEqualTo(200);
@@ -60,7 +60,7 @@ class GuardTest {
             assertThat(under(api, "localhost.page.example:8080", "/health/ready"))
                     .isEqualTo(200);
             assertThat(List.of("localhost:8080", "127.0.0.1:8080", "[::1]:8080"))
-                    .allMatch(host -> under(api, host, "/internal/ping") == 204);
+                    .allMatch(host -> under(api, host, "/internal/ping") == 200);
         }
     }
 
@@ -70,7 +70,7 @@ class GuardTest {
             api.topology = Topology.initial(List.of(new Member("node1", "KV1.test:8080")));
 
             assertThat(List.of("laptop:8080", "seed", "kv1.test:8080"))
-                    .allMatch(host -> under(api, host, "/internal/ping") == 204);
+                    .allMatch(host -> under(api, host, "/internal/ping") == 200);
             assertThat(under(api, "kv2.test:8080", "/internal/ping")).isEqualTo(403);
         }
     }
@@ -140,7 +140,7 @@ class GuardTest {
                                             .toArray(String[]::new))
                             .status())
                     .isEqualTo(401);
-            assertThat(api.send("GET", "/internal/ping", ping).status()).isEqualTo(204);
+            assertThat(api.send("GET", "/internal/ping", ping).status()).isEqualTo(200);
             assertThat(api.send("GET", "/internal/ping", ping).text()).contains("already been used");
             assertThat(api.send("GET", "/internal/ping", signed("node2", 3_600_000, "/internal/ping", null))
                             .text())

@@ -116,7 +116,7 @@ class LostZoneIT {
     private void found() throws IOException {
         JsonArray peers = new JsonArray();
         founders.forEach(number -> peers.add(JsonObject.of("id", id(number), "address", address(number))));
-        JsonObject cluster = JsonObject.of("founders", "all", "peers", peers);
+        JsonObject cluster = JsonObject.of("peers", peers);
         report("Starting the founders");
         start("a", foundersOfZone(1), cluster);
         start("b", foundersOfZone(2), cluster);

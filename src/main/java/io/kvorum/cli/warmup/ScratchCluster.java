@@ -114,7 +114,6 @@ final class ScratchCluster {
                 IntStream.range(0, NODES)
                         .mapToObj(i -> id(i) + "=" + address(i))
                         .collect(Collectors.joining(",")));
-        settings.put("cluster.founders", "all");
         settings.put("quorum.timeoutMs", "20000");
         settings.put("quorum.maxTimeoutMs", Long.toString(TIMEOUT.toMillis()));
         settings.put("quorum.peerTimeoutMs", "10000");

@@ -65,8 +65,8 @@ class ReservedConnectionsTest {
     void another_node_is_served_and_keeps_its_connection() {
         full(LONG);
         try (RawHttp node = api.connect()) {
-            assertThat(status(node, "GET", "/internal/ping")).isEqualTo(204);
-            assertThat(status(node, "GET", "/internal/ping")).isEqualTo(204);
+            assertThat(status(node, "GET", "/internal/ping")).isEqualTo(200);
+            assertThat(status(node, "GET", "/internal/ping")).isEqualTo(200);
             assertThat(status(node, "GET", "/kv/a")).isEqualTo(503);
             awaitConnections(1);
         }

@@ -242,7 +242,8 @@ public record SimSettings(
     /** Returns the configuration of the node with this zero-based index. Spares alternate between a join address and a peer list. */
     public JsonObject config(int number) {
         String id = id(number);
-        JsonObject cluster = new JsonObject().put("vnodes", vnodes);
+        // A majority of founders reaches more states than the default does, such as a member that has never run.
+        JsonObject cluster = new JsonObject().put("vnodes", vnodes).put("founders", "majority");
         if (number < nodes || number % 2 == 1) {
             JsonArray peers = new JsonArray();
             for (int i = 0; i < nodes; i++) {

@@ -13,8 +13,6 @@ import org.junit.jupiter.api.Test;
 /** Node1 holds a key, while node2 and node3 are empty. Although those two form a read quorum, they must never report the key as absent. */
 @Tag("medium")
 class EmptyMajoritySchedulesTest {
-    private static final JsonObject ALL_FOUNDERS = JsonObject.of("cluster", JsonObject.of("founders", "all"));
-
     private final MemberScript script = MemberScript.beforeFirstStart();
 
     /** Returns whether node2 and node3 both return the value. A read may fail, but fails the test if it finds no value. */
@@ -38,6 +36,14 @@ class EmptyMajoritySchedulesTest {
         script.node(3).wipe();
     }
 
+    private void useDefaultFounders(int... numbers) {
+        for (int number : numbers) {
+            JsonObject settings = script.settings(number);
+            settings.getJsonObject("cluster").remove("founders");
+            script.node(number).configure(KvorumConfig.defaults().with(settings));
+        }
+    }
+
     private void startEmptyNodes() {
         script.node(2).start();
         script.node(3).start();
@@ -48,8 +54,7 @@ class EmptyMajoritySchedulesTest {
     /** Node1 has no configured peers. Until it has saved its topology, it looks as new as the two nodes that list it as a peer. */
     @Test
     void a_peer_that_is_about_to_start_alone_is_not_counted_as_a_founder() {
-        script.configure(2, ALL_FOUNDERS);
-        script.configure(3, ALL_FOUNDERS);
+        useDefaultFounders(2, 3);
         startEmptyNodes();
 
         JsonObject alone = script.settings(1);
@@ -76,11 +81,10 @@ class EmptyMajoritySchedulesTest {
     }
 
     @Test
-    void empty_nodes_wait_for_a_crashed_survivor_when_all_founders_are_required() {
+    void by_default_empty_nodes_wait_for_a_crashed_survivor() {
         writeAndLoseTwoDisks();
         script.crash(1);
-        script.configure(2, ALL_FOUNDERS);
-        script.configure(3, ALL_FOUNDERS);
+        useDefaultFounders(2, 3);
         startEmptyNodes();
 
         script.start(1);

@@ -25,7 +25,7 @@ class ColdFoundingTest {
     private static final long TIMEOUT_MILLIS = 30_000;
     private static final long STEP_MILLIS = 100;
     private static final String SETTINGS =
-            "{\"conflicts\":\"siblings\",\"quorum\":{\"timeoutMs\":10000,\"peerTimeoutMs\":1000}}";
+            "{\"cluster\":{\"founders\":\"%s\"},\"conflicts\":\"siblings\",\"quorum\":{\"timeoutMs\":10000,\"peerTimeoutMs\":1000}}";
 
     @Test
     void cluster_becomes_stable_with_zones_enabled() {
@@ -50,7 +50,8 @@ class ColdFoundingTest {
         Founding(long seed) {
             this.seed = seed;
             random = new SplittableRandom(seed);
-            script = new MoveScript(FOUNDERS.length, seed).assignZones().configure(SETTINGS);
+            String founders = seed % 2 == 0 ? "all" : "majority";
+            script = new MoveScript(FOUNDERS.length, seed).assignZones().configure(SETTINGS.formatted(founders));
             cluster = script.cluster();
             time = cluster.time();
         }
