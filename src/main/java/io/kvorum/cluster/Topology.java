@@ -236,7 +236,7 @@ public final class Topology {
     }
 
     /** Whether the node has reported its attributes since it last joined. No node does at the first level. */
-    boolean hasDescribedItself(String id) {
+    public boolean hasDescribedItself(String id) {
         return attributesOf(id).containsKey(MemberEntry.LEVEL);
     }
 

@@ -188,6 +188,7 @@ public final class BatchExecution {
         unanswered++;
         try {
             place.request = item.read(requests, others);
+            sender.checkItem(place.request.options());
         } catch (RuntimeException refused) {
             answered(place, problem(place, refused));
             return;

@@ -2,6 +2,7 @@ package io.kvorum.gateway;
 
 import io.kvorum.access.Caller;
 import io.kvorum.request.Abandonment;
+import io.kvorum.request.RequestOptions;
 import io.kvorum.request.Waits;
 import java.util.function.Function;
 
@@ -23,6 +24,9 @@ public interface Sender {
      * the caller is refused.
      */
     <T> T asCaller(Function<Caller, T> part);
+
+    /** Throws {@link io.kvorum.failure.KvorumException} if a batch item with these options does not fit its request. */
+    default void checkItem(RequestOptions options) {}
 
     /**
      * Returns a check of whether the sender has abandoned a write that has just been read and has the given timeout.

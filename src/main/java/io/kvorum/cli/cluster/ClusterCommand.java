@@ -74,8 +74,6 @@ public final class ClusterCommand {
                     patient(),
                     (session, servers) -> session.await(request.apply(RawClient.http(session.vertx(), servers))));
             show(answer, members(answer));
-            answer.getJsonArray("warnings", new JsonArray())
-                    .forEach(warning -> console().tell("warning: " + warning));
             return answer;
         }
 
@@ -179,7 +177,7 @@ public final class ClusterCommand {
                 ExitStatusHelp.REFUSED,
                 ExitStatusHelp.USAGE,
                 "3:the specified node is not a member",
-                "4:this member cannot be removed, or the other members lack the space",
+                "4:this member cannot be removed, too many members are unreachable, or the others lack the space",
                 ExitStatusHelp.CHANGE_UNFINISHED
             },
             footer = {"%nExamples:", "  kvorum cluster leave node4", "  kvorum cluster leave node4 --wait"})
@@ -190,7 +188,7 @@ public final class ClusterCommand {
         @Option(
                 names = "--force",
                 description =
-                        "Remove the node immediately, even if requests may fail or the other members lack the space.")
+                        "Remove the node immediately, even if requests may fail, half the members are unreachable, or the others lack the space.")
         private boolean force;
 
         public Leave(Console console) {

@@ -68,7 +68,6 @@ public final class BatchRoutes {
     }
 
     public Future<Answer> post(Exchange exchange) {
-        IdempotencyKey.warnIfSent(exchange);
         requireNoCondition(exchange);
         Function<Operation, RequestOptions> others = inQuery(exchange);
         String header = exchange.header(HttpHeaders.CONTENT_TYPE);
@@ -201,6 +200,11 @@ public final class BatchRoutes {
         @Override
         public <T> T asCaller(Function<Caller, T> part) {
             return exchange.withCurrentRights(part);
+        }
+
+        @Override
+        public void checkItem(RequestOptions options) {
+            IdempotencyKey.requireIdIfSent(exchange, options);
         }
 
         @Override

@@ -49,9 +49,6 @@ public final class ClusterJson {
             if (!view.receivesFrom().isEmpty()) {
                 LayoutJson.writeTexts(json, "receivesFrom", view.receivesFrom());
             }
-            if (!view.warnings().isEmpty()) {
-                LayoutJson.writeTexts(json, "warnings", view.warnings());
-            }
         });
     }
 

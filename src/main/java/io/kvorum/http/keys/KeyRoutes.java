@@ -96,9 +96,6 @@ public final class KeyRoutes {
     }
 
     private Target parseTarget(Operation operation, Exchange exchange) {
-        if (operation.isWrite()) {
-            IdempotencyKey.warnIfSent(exchange);
-        }
         String key = RequestKeys.decode(exchange.rawKey(), rules);
         Gateway.authorize(exchange.caller(), operation, key);
         RequestOptions options = KeyOptions.of(operation).parseQuery(exchange, key);
@@ -260,6 +257,7 @@ public final class KeyRoutes {
     private Future<Answer> write(Exchange exchange, Target target, WriteBody body) {
         long deadline = exchange.deadlineNanos(target.timeoutMillis());
         RequestOptions options = target.options(exchange, body.fields());
+        IdempotencyKey.requireIdIfSent(exchange, options);
         Abandonment abandonment = exchange.abandonment(target.timeoutMillis());
         Future<WriteAnswer> answer = options.contains(RequestFields.QUEUE)
                 ? queues.insert(

@@ -25,7 +25,6 @@ import io.kvorum.replication.moves.Moves;
 import io.kvorum.ring.Ring;
 import io.kvorum.text.NodeNames;
 import io.vertx.core.Future;
-import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
@@ -69,13 +68,10 @@ final class ClusterMoves implements MovePorts, TopologyListener {
                                 set.request(), set.dryRun(), deadline.getAsLong())
                         .compose(plan -> announce().map(plan)))
                 .on(CoordinatorMessages.Leave.class, leave -> {
-                    List<String> warnings = warningsOfLeave(leave.id(), membership.topology());
                     Future<?> left = leave.force()
                             ? membership.leave(leave.id())
                             : moves.leave(leave.id(), deadline.getAsLong());
-                    return left.onSuccess(changed -> warnings.forEach(LOG::warn))
-                            .compose(changed -> announce())
-                            .map(told -> view.get().withWarnings(warnings));
+                    return left.compose(changed -> announce()).map(told -> view.get());
                 })
                 .on(CoordinatorMessages.CancelMove.class, cancel -> cancel(moves, deadline.getAsLong(), view));
     }
@@ -118,24 +114,6 @@ final class ClusterMoves implements MovePorts, TopologyListener {
             LOG.warn("The layout change goes on without {}, which did not respond", NodeNames.format(layout.absent()));
         }
         logged = layout;
-    }
-
-    /** A leave cannot be refused on what may be the smaller side of a partition, because a recovery looks the same. */
-    private List<String> warningsOfLeave(String id, Topology before) {
-        List<String> down = before.memberIds().stream()
-                .filter(member -> !peers.reachable(member))
-                .toList();
-        if (!before.isMember(id)
-                || down.size() < 2
-                || 2 * down.size() < before.members().size()) {
-            return List.of();
-        }
-        return List.of(config.node().id() + " cannot reach " + down.size() + " of the "
-                + before.members().size() + " members ("
-                + NodeNames.join(down)
-                + "). Make sure that they have really stopped. If they are only cut off, writes on this side"
-                + " can bring deleted keys back; undo the removal with \"kvorum cluster join " + id + " "
-                + before.find(id).orElseThrow().address() + "\"");
     }
 
     private static String described(Move move) {

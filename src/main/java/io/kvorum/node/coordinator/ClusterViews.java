@@ -52,8 +52,7 @@ public final class ClusterViews {
                 views(topology.joining()),
                 membership.layout(),
                 move.get(),
-                List.copyOf(transfer.awaited()),
-                List.of());
+                List.copyOf(transfer.awaited()));
     }
 
     private List<MemberView> views(List<Member> nodes) {

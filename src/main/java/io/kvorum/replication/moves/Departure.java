@@ -34,6 +34,18 @@ final class Departure {
     private Departure() {}
 
     /**
+     * The unreachable members, if they are enough to be the larger side of a partition; otherwise empty. A member that has
+     * never run is on neither side, so a mistyped join can be undone.
+     */
+    static List<String> possibleLargerSide(Topology topology, Predicate<String> reachable) {
+        List<String> members = topology.memberIds().stream()
+                .filter(topology::hasDescribedItself)
+                .toList();
+        List<String> down = members.stream().filter(reachable.negate()).toList();
+        return down.size() >= 2 && 2 * down.size() >= members.size() ? down : List.of();
+    }
+
+    /**
      * Whether requests could fail if the member left immediately. Its successors serve no reads while they receive, so
      * all other replicas must be in service.
      */

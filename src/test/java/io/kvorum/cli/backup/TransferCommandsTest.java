@@ -427,7 +427,7 @@ class TransferCommandsTest {
         kvorum("import", file("keys", lines(0, 20)).toString()).succeeded();
         List.of("node2", "node3", "node1").forEach(nodes::stop);
         nodes.startWithoutAwaitingPeers("node1");
-        assertThat(kvorum("cluster", "leave", "node2").exit()).isZero();
+        assertThat(kvorum("cluster", "leave", "node2", "--force").exit()).isZero();
         assertThat(kvorum("cluster", "leave", "node3").exit()).isZero();
         assertThat(kvorum("backup", directory.resolve("backup").toString(), "--r", "one")
                         .out())

@@ -357,14 +357,4 @@ class ClusterCommandsTest extends CliTest {
         run("cluster", "explode").failed(2, "usage");
         assertThat(node.requests()).isEmpty();
     }
-
-    @Test
-    void leave_passes_the_warnings_of_the_node_on_and_still_succeeds() {
-        node.route("POST /cluster/leave", 200, members.put("warnings", JsonArray.of("node1 cannot reach 2 members")));
-
-        var result = run("cluster", "leave", "node3");
-
-        assertThat(result.exit()).isZero();
-        assertThat(result.err()).contains("warning: node1 cannot reach 2 members");
-    }
 }

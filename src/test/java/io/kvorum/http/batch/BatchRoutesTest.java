@@ -95,10 +95,18 @@ class BatchRoutesTest {
     }
 
     @Test
-    void an_idempotency_key_is_answered_with_a_warning_that_names_the_id() {
-        assertThat(api.sendBody("POST", "/kv", "[]", "Idempotency-Key", "7").header("X-Kvorum-Warning"))
-                .contains("\"id\" in each item");
-        assertThat(api.sendBody("POST", "/kv", "[]").header("X-Kvorum-Warning")).isNull();
+    void with_an_idempotency_key_only_the_adds_and_takes_without_an_id_are_refused() {
+        String items = """
+                {"op":"patch","key":"a","add":1}
+                {"op":"delete","key":"b","take":true}
+                {"key":"c","value":"1"}
+                """;
+
+        List<JsonObject> answers = lines(api.sendBody("POST", "/kv", items, "Idempotency-Key", "7"));
+
+        assertThat(statuses(answers)).containsExactly(400, 400, 200);
+        assertThat(answers.get(0).getString("detail")).contains("\"id\" in each item");
+        assertThat(STORED).containsOnlyKeys("c");
     }
 
     @Test

@@ -69,16 +69,27 @@ class KeyRoutesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"PUT, '{\"value\":1}', 200", "PUT, {, 400", "DELETE, '', 200", "PATCH, '', 400"})
-    void a_write_with_an_idempotency_key_is_told_about_ids_whatever_its_result(String method, String body, int status) {
-        RawHttp.Response answer = api.sendBody(method, "/kv/k", body, "Idempotency-Key", "7");
+    @CsvSource({"PATCH, ?add=1, ''", "PATCH, '', '{\"add\":1}'", "DELETE, ?take=true, ''"})
+    void an_add_or_take_with_an_idempotency_key_and_no_id_is_refused(String method, String query, String body) {
+        RawHttp.Response answer = api.sendBody(method, "/kv/k" + query, body, "Idempotency-Key", "7");
 
-        assertThat(answer.status()).isEqualTo(status);
-        assertThat(answer.header("X-Kvorum-Warning")).contains("Idempotency-Key is ignored", "id=");
-        assertThat(api.sendBody(method, "/kv/k", body).header("X-Kvorum-Warning"))
-                .isNull();
-        assertThat(api.send("GET", "/kv/k", "Idempotency-Key", "7").header("X-Kvorum-Warning"))
-                .isNull();
+        assertProblem(answer, 400, "invalid_request");
+        assertThat(answer.json().getString("detail")).contains("Idempotency-Key", "id=");
+        assertThat(api.asked).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PUT, '', '{\"value\":1}'",
+        "DELETE, ?take=false, ''",
+        "PATCH, ?ttl=1m, ''",
+        "PATCH, ?add=1&id=1763846033123-abcdefgh, ''",
+        "DELETE, ?take=true&id=1763846033123-abcdefgh, ''"
+    })
+    void other_writes_ignore_an_idempotency_key(String method, String query, String body) {
+        api.sendBody(method, "/kv/k" + query, body, "Idempotency-Key", "7");
+
+        assertThat(api.asked).singleElement().isInstanceOf(WriteRequest.class);
     }
 
     @Test

@@ -44,17 +44,19 @@ class UndoSchedulesTest {
     }
 
     @Test
-    void leave_warns_only_if_the_node_may_be_on_the_smaller_side() {
+    void leave_needs_force_only_if_the_node_may_be_on_the_smaller_side() {
         Site site = Site.running(4, 3, ConflictPolicy.LWW);
         site.crash(4);
         site.advance(2_000);
-        assertThat(site.leave(1, 4, true).result().warnings()).isEmpty();
+        assertSucceeded(site.leave(1, 4, false));
 
         site.crash(2, 3);
         site.advance(2_000);
-        assertThat(site.leave(1, 3, true).result().warnings())
-                .singleElement()
-                .asString()
-                .contains("cannot reach 2 of the 3 members", "kvorum cluster join node3 production3:7000");
+        assertThat(site.leave(1, 3, false).cause())
+                .hasMessageContainingAll("no response from node2 and node3", "cluster leave --force");
+        assertThat(site.topology(1).memberIds()).contains("node3");
+
+        assertSucceeded(site.leave(1, 3, true));
+        assertThat(site.topology(1).memberIds()).doesNotContain("node3");
     }
 }
