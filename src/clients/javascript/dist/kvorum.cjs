@@ -40,6 +40,7 @@ __export(node_exports, {
   Kvorum: () => Kvorum2,
   KvorumError: () => KvorumError,
   LockHeldError: () => LockHeldError,
+  LockLostError: () => LockLostError,
   Mirror: () => Mirror,
   Operation: () => Operation,
   Outcome: () => Outcome,
@@ -294,6 +295,10 @@ var LockHeldError = class extends KvorumError {
   name = "LockHeldError";
   code = "lock_held";
 };
+var LockLostError = class extends KvorumError {
+  name = "LockLostError";
+  code = "lock_lost";
+};
 var InProgressError = class extends KvorumError {
   name = "InProgressError";
   code = "in_progress";
@@ -348,6 +353,9 @@ function isTransient(error) {
   if (error instanceof FingerprintMismatchError || error instanceof ResultNotStoredError)
     return false;
   return error instanceof KvorumError;
+}
+function isDeniedLogin(error) {
+  return error instanceof RejectedError && error.code === "unauthenticated";
 }
 function closedError() {
   return new RejectedError("The client is closed", { code: "closed" });
@@ -507,12 +515,13 @@ var RetryableWrite = class {
    * @param {import('./cluster.js').Cluster} cluster
    * @param {import('./operations.js').Operation} operation
    */
-  constructor(cluster, { key, plain }) {
+  constructor(cluster, { key, plain }, { waits = false } = {}) {
     this.#key = key;
     this.#cluster = cluster;
     this.#ids = cluster.writeIds;
     this.#hasWindows = plain && !cluster.mayResend;
-    this.#idsLeft = cluster.settings.retryWrites ? MAX_REFUSED_IDS : 0;
+    const hasId = cluster.settings.retryWrites && !(waits && cluster.mayResend);
+    this.#idsLeft = hasId ? MAX_REFUSED_IDS : 0;
   }
   get isInDoubt() {
     return this.#inDoubt.size > 0;
@@ -671,7 +680,7 @@ var Call = class {
    * @param {Operation} [request.operation]
    * @param {string} [request.path] the page to get, if there is no operation
    * @param {object} [request.part] the part of an explicit batch that the operation belongs to
-   * @param {import('./place.js').QueueTerms} [request.queue] lets an insert wait at a node
+   * @param {import('./queue.js').QueueTerms} [request.queue] lets an insert wait at a node
    * @param {boolean} [request.ref] false lets the process exit during the call
    * @param {CallOptions} options
    */
@@ -683,7 +692,7 @@ var Call = class {
     this.ref = ref;
     this.part = part;
     this.bytes = operation?.bytes ?? 0;
-    this.write = operation && operation.op !== "get" ? new RetryableWrite(cluster, operation) : void 0;
+    this.write = operation && operation.op !== "get" ? new RetryableWrite(cluster, operation, { waits: Boolean(queue) }) : void 0;
     this.deadline = new Deadline(timeout ?? cluster.settings.timeout, cluster.transport);
     if (signal?.aborted) {
       this.#abort(signal);
@@ -1400,6 +1409,10 @@ var Cluster = class {
   /** Whether requests follow a replaced global fetch, which may happen at any time. */
   get usesHook() {
     return this.endpoints.some(({ url }) => this.transport.usesHook?.(url));
+  }
+  /** Only the transport of node:http has hooks to look for. All others use fetch throughout. */
+  get usesFetch() {
+    return !this.transport.usesHook || this.usesHook;
   }
   /** Whether a request can be sent twice without the client's knowledge. A hook may retry. */
   get mayResend() {
@@ -3118,7 +3131,7 @@ var Dispatcher = class {
    * An insert that may wait bypasses the order of its key and the outbox, so that it holds up no
    * other call.
    * @param {Operation} operation
-   * @param {import('./place.js').QueueTerms} queue
+   * @param {import('./queue.js').QueueTerms} queue
    * @param {CallOptions} options
    */
   async #runQueued(operation, queue, options) {
@@ -3164,11 +3177,238 @@ function throwIfFailed({ error }, { signal }) {
   if (error) throw error;
 }
 
+// src/plan.js
+var MAX_BLIND_TTL = 6e4;
+var BLIND_TIMEOUT = { min: 1e3, afterWait: 500, max: 2e3 };
+var WAIT = { brief: 250, long: 2e3 };
+var FIRST_RESERVATION = 3e3;
+var TRANSITIONS = {
+  insert: { granted: "ACQUIRED", queued: "QUEUED", refused: "REFUSED", failed: "REFUSED" },
+  read: { free: "FREE", ours: "OURS", held: "HELD", failed: "FAILED" },
+  claim: { granted: "ACQUIRED", refused: "HELD", failed: "FAILED" },
+  reserve: {
+    granted: "OURS",
+    expired: "REFUSED",
+    queued: "QUEUED",
+    refused: "REFUSED",
+    failed: "REFUSED"
+  },
+  confirm: { granted: "ACQUIRED", refused: "HELD", failed: "FAILED" },
+  back_off: { rested: "RESTED" }
+};
+var AcquisitionPlan = class {
+  /** @type {State} */
+  state = "START";
+  #terms;
+  /** Whether any request has failed, so that a write may still arrive. */
+  #hasFailed = false;
+  /** The TTL of the next reservation. */
+  #reservation = FIRST_RESERVATION;
+  /** @param {Terms} terms */
+  constructor(terms) {
+    this.#terms = terms;
+  }
+  /**
+   * @param {Circumstances} circumstances
+   * @returns {Step}
+   */
+  next({ left, connections, heldHere }) {
+    const ttl = Math.max(this.#terms.ttl, this.#terms.atLeast);
+    const mayQueue = left > 0 && connections !== "none";
+    const wait2 = Math.min(left, connections === "free" ? WAIT.long : WAIT.brief);
+    const reserve = { do: "reserve", wait: wait2, ttl: this.#reservation, if: "absent" };
+    const askAgain = mayQueue && !this.#hasFailed ? reserve : { do: "read" };
+    switch (this.state) {
+      case "START":
+        if (heldHere || !mayWriteFirst(this.#terms, left)) return { do: "read" };
+        if (!mayQueue || this.#terms.mayResend) return { do: "insert", ttl, if: "absent" };
+        return { do: "insert", wait: WAIT.brief, ttl, if: "absent" };
+      case "FREE":
+        return { do: "claim", ttl, if: "absent" };
+      case "OURS":
+        return { do: "confirm", ttl, if: "match" };
+      case "HELD":
+        return mayQueue ? reserve : { do: left > 0 ? "back_off" : "give_up" };
+      case "QUEUED":
+        return left > 0 && connections !== "free" ? { do: "back_off" } : askAgain;
+      case "REFUSED":
+        return { do: left > 0 ? "back_off" : "read" };
+      case "FAILED":
+        return { do: left > 0 ? "back_off" : "give_up" };
+      case "RESTED":
+        return askAgain;
+      case "ACQUIRED":
+        return { do: "hold" };
+    }
+  }
+  /**
+   * @param {Step} step
+   * @param {Answer} answer
+   */
+  record(step, answer) {
+    this.state = Reflect.get(TRANSITIONS, step.do)[answer];
+    if (answer === "failed") this.#hasFailed = true;
+    if (step.do === "reserve" && (answer === "granted" || answer === "expired"))
+      this.#reservation = Math.min(2 * this.#reservation, MAX_BLIND_TTL);
+  }
+};
+function mayWriteFirst({ ttl, atLeast, retryWrites, readFirst }, left) {
+  return retryWrites && !readFirst && left >= BLIND_TIMEOUT.min && !atLeast && ttl <= MAX_BLIND_TTL;
+}
+function blindTimeout(left, wait2 = 0) {
+  const min = wait2 ? BLIND_TIMEOUT.afterWait : BLIND_TIMEOUT.min;
+  return wait2 + Math.max(min, Math.min(left - wait2, BLIND_TIMEOUT.max));
+}
+
+// src/queue.js
+var QueueTerms = class {
+  wasQueued = false;
+  #since;
+  #until;
+  /**
+   * @param {number} since when the client began to wait for the key
+   * @param {number} wait
+   * @param {AbortSignal} signal ends the wait, but not the call, which must learn its outcome
+   */
+  constructor(since, wait2, signal) {
+    this.#since = since;
+    this.#until = now() + wait2;
+    this.signal = signal;
+  }
+  /** Returns how long a node may hold an attempt that begins now. */
+  holdTime() {
+    return this.signal.aborted ? 0 : Math.max(0, Math.ceil(this.#until - now()));
+  }
+  headers() {
+    return {
+      "X-Kvorum-Queue-Ms": String(this.holdTime()),
+      "X-Kvorum-Waited-Ms": String(Math.floor(now() - this.#since))
+    };
+  }
+  /** @param {import('./call.js').Result} result */
+  record({ document, error }) {
+    this.wasQueued = (document ?? error?.problem)?.queued === true;
+  }
+};
+
+// src/acquisition.js
+var POLL_BACKOFF = { initial: 10, max: 250 };
+var Acquisition = class {
+  /**
+   * The latest request, which runs on after an abort.
+   * @type {Promise<Answer> | undefined}
+   */
+  request;
+  #dispatcher;
+  #waiter;
+  #backoffs = 0;
+  /**
+   * What the caller is told if it gives up.
+   * @type {unknown}
+   */
+  #lastError;
+  /**
+   * @param {import('./dispatcher.js').Dispatcher} dispatcher
+   * @param {Waiter} waiter
+   */
+  constructor(dispatcher, waiter) {
+    this.#dispatcher = dispatcher;
+    this.#waiter = waiter;
+  }
+  /**
+   * Resolves once the lease has begun.
+   * @param {number} since when the client began to wait for the lock
+   * @param {() => Omit<Circumstances, 'left'>} observe
+   */
+  async run(since, observe) {
+    const { lease, deadline, signal, readFirst } = this.#waiter;
+    const { mayResend } = this.#dispatcher.cluster;
+    const plan = new AcquisitionPlan({ ...lease.terms, readFirst, mayResend });
+    while (true) {
+      signal.throwIfAborted();
+      const left = Math.max(0, Math.ceil(deadline - now()));
+      const step = plan.next({ ...observe(), left });
+      if (step.do === "hold") return;
+      if (step.do === "give_up") throw this.#lastError;
+      const answer = step.do === "back_off" ? this.#backOff(left) : this.#ask(step, { since, left });
+      plan.record(step, await answer);
+    }
+  }
+  /**
+   * @param {number} left
+   * @returns {Promise<Answer>}
+   */
+  async #backOff(left) {
+    const delay = Math.min(backoff(this.#backoffs++, POLL_BACKOFF), left);
+    await sleep(delay, { signal: this.#waiter.signal });
+    return "rested";
+  }
+  /**
+   * @param {Step} step
+   * @param {{ since: number, left: number }} times
+   * @returns {Promise<Answer>}
+   */
+  async #ask(step, times) {
+    const isBlind = step.do === "insert" || step.do === "reserve";
+    this.request = this.#dispatcher.admit(() => {
+      if (step.do === "read") return this.#read();
+      return isBlind ? this.#writeBlind(step, times) : this.#write(step);
+    });
+    await wait(this.request, Infinity, { signal: this.#waiter.signal });
+    try {
+      return await this.request;
+    } catch (error) {
+      if (isBlind ? isDeniedLogin(error) : !isTransient(error)) throw error;
+      this.#lastError = error;
+      return "failed";
+    }
+  }
+  /** @returns {Promise<Answer>} */
+  async #read() {
+    const { name, lease, signal } = this.#waiter;
+    const found = await lease.read({ signal });
+    if (!found) return "free";
+    if (lease.owns(found)) {
+      lease.etag = found.etag;
+      return "ours";
+    }
+    this.#lastError = heldError(name, found);
+    return "held";
+  }
+  /**
+   * @param {Step} step an insert or a reservation
+   * @param {{ since: number, left: number }} times
+   * @returns {Promise<Answer>}
+   */
+  async #writeBlind(step, { since, left }) {
+    const { lease, signal } = this.#waiter;
+    const queue = step.wait ? new QueueTerms(since, step.wait, signal) : void 0;
+    const write = { ttl: step.ttl, queue, timeout: blindTimeout(left, step.wait) };
+    if (await (step.do === "reserve" ? lease.reserve(write) : lease.acquire(write)))
+      return lease.etag ? "granted" : "expired";
+    return queue?.wasQueued ? "queued" : "refused";
+  }
+  /**
+   * @param {Step} step a claim or a confirmation
+   * @returns {Promise<Answer>}
+   */
+  async #write(step) {
+    const { name, lease } = this.#waiter;
+    const condition = step.if === "match" && { ifMatch: lease.etag, urgent: true };
+    if (await lease.acquire({ ttl: step.ttl, ...condition })) return "granted";
+    this.#lastError = new LockHeldError(`The lock "${name}" was just acquired by another client`);
+    return "refused";
+  }
+};
+function heldError(name, { key, value }) {
+  const state = value?.holder ? `is held by ${value.holder}` : `is blocked by another kind of value in "${key}"`;
+  const suffix = value?.released ? ", for its minimum hold time" : "";
+  return new LockHeldError(`The lock "${name}" ${state}${suffix}`);
+}
+
 // src/lease.js
 var CHECK_INTERVAL = 500;
-var MAX_BLIND_TTL = 6e4;
-var BLIND_TIMEOUT = { min: 1e3, afterHold: 500, max: 2e3 };
-var CLEANUP_RETRY_DELAY = 1e3;
+var RELEASE_RETRY_DELAY = 1e3;
 var MAX_RETRY_DELAY = 500;
 var MIN_LEASE = 1e3;
 var MAX_RENEWAL_TIMEOUT = 2e3;
@@ -3188,9 +3428,12 @@ var Lease = class {
    * @type {Error | undefined}
    */
   renewalError;
+  /** Whether a release was refused, and no read has shown that the key was held without a break. */
+  wasTaken = false;
   #dispatcher;
   #subject;
   #holder;
+  /** Whether a write of this contender was or may have been applied. */
   #mayBeWritten = false;
   #expiry = 0;
   #leaps = new LeapDetector();
@@ -3210,9 +3453,10 @@ var Lease = class {
     this.#subject = subject;
     this.#holder = String(holder);
   }
-  /** Whether a write of this contender was or may have been applied. */
-  get mayBeWritten() {
-    return this.#mayBeWritten;
+  /** @returns {import('./plan.js').Terms} */
+  get terms() {
+    const { retryWrites } = this.#dispatcher.cluster.settings;
+    return { ttl: this.ttl, atLeast: this.atLeast, retryWrites };
   }
   remaining() {
     return this.#expiry - now();
@@ -3230,26 +3474,23 @@ var Lease = class {
     return fields.every(([name, expected]) => value?.[name] === expected);
   }
   /**
-   * Makes one attempt, and returns false if another contender was faster. It takes no signal,
-   * because a release needs the write's result.
-   * @param {Entry | undefined} found the key's entry, which must be this contender's own
-   * @param {DispatchOptions} [options]
+   * Only a renewal proves that the key was held without a break. A late attempt to acquire it may
+   * follow somebody else's turn.
+   * @param {Entry} entry
    */
-  async acquire(found, options = {}) {
-    const condition = found ? { ifMatch: found.etag } : { ifAbsent: true };
-    const ttl = Math.max(this.ttl, this.atLeast);
+  #wasRenewed(entry) {
+    return this.owns(entry) && Boolean(entry.value.renewed);
+  }
+  /**
+   * Makes one attempt, and returns false if another contender was faster. A lease begins only with
+   * an acknowledged write, so one of unknown outcome that turns out to stand is made again.
+   * @param {Claim} claim
+   */
+  async acquire(claim) {
     this.#expiry = now() + this.duration;
-    let written;
-    try {
-      written = await this.#execute(this.#put({ renewed: false }, { ...condition, ttl }), options);
-    } catch (error) {
-      if (error instanceof UnknownOutcomeError) this.#mayBeWritten = true;
-      if (!(error instanceof ConditionFailedError)) throw error;
-      return false;
-    }
-    this.#mayBeWritten = true;
-    this.etag = written?.etag;
-    if (!written?.etag || !written.timestamp || this.remaining() <= 0) {
+    const written = await this.#claim(claim);
+    if (!written) return false;
+    if (!written.etag || !written.timestamp || this.remaining() <= 0) {
       throw new UnavailableError(
         `Acquiring the ${this.#subject.label} took longer than its lease. Increase the lease`
       );
@@ -3258,27 +3499,33 @@ var Lease = class {
     return true;
   }
   /**
-   * In an outage a read fails harmlessly, whereas a write may take a key that nobody uses. A read
-   * also gets past a node that hangs, which a write does only if it may be retried.
-   * @param {number} deadline
+   * Like acquire(), but begins no lease. A reservation that leaves no ETag has already expired.
+   * @param {Claim} claim
    */
-  mayWriteFirst(deadline) {
-    if (!this.#dispatcher.cluster.settings.retryWrites) return false;
-    return deadline - now() >= BLIND_TIMEOUT.min && !this.atLeast && this.ttl <= MAX_BLIND_TTL;
+  async reserve(claim) {
+    return Boolean(await this.#claim(claim));
   }
   /**
-   * Like acquire(), without a read before. Returns undefined after a failure that a read explains.
-   * @param {number} deadline
-   * @param {import('./place.js').QueueTerms} [queue]
+   * It takes no signal, because a release needs the write's result.
+   * @param {Claim} claim
+   * @returns {Promise<Partial<Entry> | undefined>} what was written, unless the condition failed
    */
-  writeFirst(deadline, queue) {
-    const holdTime = queue?.holdTime() ?? 0;
-    const min = queue ? BLIND_TIMEOUT.afterHold : BLIND_TIMEOUT.min;
-    const timeout = holdTime + Math.max(min, Math.min(deadline - now() - holdTime, BLIND_TIMEOUT.max));
-    return this.acquire(void 0, { timeout, queue }).catch((error) => {
-      if (error?.code === "unauthenticated") throw error;
+  async #claim({ ttl = this.ttl, ifMatch, ...options }) {
+    const condition = ifMatch ? { ifMatch } : { ifAbsent: true };
+    try {
+      const written = await this.#execute(
+        this.#put({ renewed: false }, { ...condition, ttl }),
+        options
+      );
+      this.#mayBeWritten = true;
+      this.etag = written?.etag;
+      return written ?? {};
+    } catch (error) {
+      if (error instanceof UnknownOutcomeError) this.#mayBeWritten = true;
+      if (!(error instanceof ConditionFailedError)) throw error;
+      this.etag = void 0;
       return void 0;
-    });
+    }
   }
   /**
    * Renews the lease until the signal aborts, the lease runs out, or the key is lost.
@@ -3338,50 +3585,69 @@ var Lease = class {
     if (!found && this.#subject.mayLapse && this.remaining() <= 0)
       return isMissing ? void 0 : this.#renew(request, { isMissing: true });
     if (!found) return "The lock's key no longer exists";
-    if (!this.owns(found) || !found.value.renewed) return "The lock is now held by another owner";
+    if (!this.#wasRenewed(found)) return "The lock is now held by another owner";
     this.etag = found.etag;
     return void 0;
   }
-  /** A failure is only logged, because the key then expires. */
+  /** Logs a failure. In an outage, the attempts go on in the background. */
   async release() {
+    const error = await this.#freeUntil(now() + Math.max(this.ttl, this.atLeast));
+    if (!error || error.code === "closed") return;
+    const prospect = isTransient(error) ? "The client keeps trying" : "It will expire";
+    console.warn(
+      `kvorum: the ${this.#subject.label} could not be released. ${prospect}. ${error.message}`
+    );
+  }
+  /**
+   * Undoes an acquisition that has failed. In an outage, this goes on in the background.
+   * @param {unknown} cause
+   */
+  async abandon(cause) {
+    if (!this.#mayBeWritten) return;
+    const until = now() + Math.max(this.ttl, this.atLeast, MAX_BLIND_TTL);
+    if (cause instanceof UnavailableError && !this.etag) this.#freeLater(until);
+    else await this.#freeUntil(until);
+  }
+  /**
+   * Returns the first attempt's failure, if any.
+   * @param {number} until when the key has expired anyway
+   */
+  async #freeUntil(until, { ref = true } = {}) {
     try {
-      await this.#free();
+      await this.#free({ urgent: true, ref });
+      return void 0;
     } catch (error) {
-      if (error.code === "closed") return;
-      console.warn(
-        `kvorum: the ${this.#subject.label} could not be released, and will expire. ` + error.message
-      );
+      if (isTransient(error) && now() < until) this.#freeLater(until);
+      return error;
     }
   }
-  /** Undoes an acquisition that has failed. In an outage, this goes on in the background. */
-  async abandon(until = now() + MAX_BLIND_TTL) {
-    if (now() >= until) return this.release();
-    try {
-      await this.#free();
-    } catch (error) {
-      if (!isTransient(error)) return this.release();
-      this.abandonLater(until);
-    }
+  /**
+   * Delays neither close() nor the end of the process.
+   * @param {number} until
+   */
+  #freeLater(until) {
+    this.#dispatcher.cluster.schedule(
+      RELEASE_RETRY_DELAY,
+      () => this.#freeUntil(until, { ref: false })
+    );
   }
-  /** Like abandon(), but delays neither close() nor the end of the process. */
-  abandonLater(until = now() + MAX_BLIND_TTL) {
-    if (!this.#mayBeWritten) return;
-    this.#dispatcher.cluster.schedule(CLEANUP_RETRY_DELAY, () => void this.abandon(until));
-  }
-  async #free() {
-    if (!this.#mayBeWritten) return;
+  /** @param {DispatchOptions} options */
+  async #free(options) {
     for (let attempt = 0; attempt < MAX_RELEASE_ATTEMPTS; attempt++) {
-      if (this.etag && await this.#releaseIfMatch(this.etag)) return;
-      const found = await this.read({ urgent: true });
+      if (this.etag && await wasApplied(this.#execute(this.#releasing(this.etag), options)))
+        return;
+      this.wasTaken = true;
+      const found = await this.read(options);
       if (!found || !this.owns(found)) return;
+      this.wasTaken = !this.#wasRenewed(found);
       this.etag = found.etag;
     }
   }
   /** @param {string} ifMatch */
-  #releaseIfMatch(ifMatch) {
+  #releasing(ifMatch) {
     const ttl = this.keptUntil - now();
-    const release = ttl >= 1 ? this.#put({ renewed: true, released: true }, { ifMatch, ttl }) : Operation.delete(this.#subject.key, { ifMatch });
-    return wasApplied(this.#execute(release, { urgent: true }));
+    if (ttl < 1) return Operation.delete(this.#subject.key, { ifMatch });
+    return this.#put({ renewed: true, released: true }, { ifMatch, ttl });
   }
   /**
    * @param {{ renewed: boolean, released?: boolean }} state
@@ -3414,7 +3680,7 @@ function describeProcess() {
 var FencedLock = class {
   #dispatcher;
   #lease;
-  #listener;
+  #onEnded;
   /** Aborts when the lock is closed or lost. */
   #holding = new AbortController();
   #loss = new AbortController();
@@ -3427,13 +3693,13 @@ var FencedLock = class {
    * @param {import('./dispatcher.js').Dispatcher} dispatcher
    * @param {string} name
    * @param {import('./lease.js').Lease} lease
-   * @param {{ onReleased(): void, onLost(): void }} listener
+   * @param {() => void} onEnded is called when the lock is lost, and after its release
    */
-  constructor(dispatcher, name, lease, listener) {
+  constructor(dispatcher, name, lease, onEnded) {
     this.name = name;
     this.#dispatcher = dispatcher;
     this.#lease = lease;
-    this.#listener = listener;
+    this.#onEnded = onEnded;
     lease.keptUntil = now() + lease.atLeast;
     this.#removeCloseListener = onAbort(
       dispatcher.cluster.signal,
@@ -3446,7 +3712,7 @@ var FencedLock = class {
   get token() {
     return this.#lease.fencingToken;
   }
-  /** Aborts when the lock is lost, with a KvorumError as its reason. */
+  /** Aborts when the lock is lost, with a LockLostError as its reason. */
   get signal() {
     this.#checkExpiry();
     return this.#loss.signal;
@@ -3464,15 +3730,21 @@ var FencedLock = class {
     const { signal } = this;
     return new Promise((resolve3) => onAbort(signal, () => resolve3(signal.reason.message)));
   }
-  /** Releases the lock. A failure is only logged, and the lock then expires. */
-  close() {
+  /**
+   * Releases the lock. The first call throws LockLostError if the lock was lost. A release that
+   * fails is logged, and retried in the background.
+   */
+  async close() {
+    if (this.#release) return this.#release;
     this.#checkExpiry();
     this.#stopHolding();
-    this.#release ??= this.#dispatcher.track(async () => {
-      await this.#lease.release();
-      this.#listener.onReleased();
-    });
-    return this.#release;
+    this.#release = this.#dispatcher.track(() => this.#lease.release()).then(this.#onEnded);
+    await this.#release;
+    this.#loss.signal.throwIfAborted();
+    if (this.#lease.wasTaken)
+      throw new LockLostError(
+        `The lock "${this.name}" was deleted or taken over before its release`
+      );
   }
   /** Like close(), but ignores atLeast, so that another process can retry a failed job. */
   closeNow() {
@@ -3510,37 +3782,10 @@ var FencedLock = class {
   #lose(reason) {
     if (this.#holding.signal.aborted) return;
     this.#stopHolding();
-    this.#listener.onLost();
-    this.#loss.abort(new KvorumError(reason, { code: "lock_lost" }));
+    this.#onEnded();
+    this.#loss.abort(new LockLostError(reason));
   }
 };
-
-// src/longpoll.js
-var MAX_WAIT = 2e3;
-async function awaitRelease(cluster, key, { deadline, signal }) {
-  const millis = Math.max(1, Math.ceil(Math.min(deadline - now(), MAX_WAIT)));
-  const endpoint = healthiest(cluster.endpoints);
-  const end = now() + millis + endpoint.latencyLimit;
-  const exchange = new Exchange(cluster, endpoint);
-  const isFree = poll(exchange, key, millis, cluster.token.headers()).catch(() => false);
-  try {
-    while (!await wait(isFree, Math.min(endpoint.latencyLimit, end - now()), { signal })) {
-      cluster.probes.reviewSilence(endpoint, PROBE_INTERVAL);
-      if (endpoint.isUnresponsive || now() >= end) return false;
-    }
-    return await isFree;
-  } finally {
-    exchange.close();
-  }
-}
-async function poll(exchange, key, millis, headers) {
-  await exchange.send(`/kv/${encodeURIComponent(key)}?wait=${millis}ms`, {
-    method: "GET",
-    headers: { ...headers, "If-None-Match": "*", "X-Kvorum-Key-Checksum": crc32Hex(key) }
-  });
-  const document = parseDocument(await exchange.text());
-  return isProblem(document) && document?.code === "not_found";
-}
 
 // src/mutex.js
 var KeyedMutex = class {
@@ -3570,116 +3815,23 @@ var KeyedMutex = class {
   }
 };
 
-// src/place.js
-var MAX_HOLD = 2500;
-var RECENT = 1e3;
-var RACE = { period: 3e3, pause: 300 };
-var YIELD = { period: 500, longest: 100, afterTurn: 4e3 };
-var LockPlace = class {
-  /** @type {number | undefined} */
-  #since;
-  #queuedAt = -Infinity;
-  #turnedAwayAt = -Infinity;
-  #turnEndedAt = -Infinity;
-  /** The wall time of the first release in the latest period that had one. */
-  #yieldStart = 0;
-  /** Begins a caller's wait, and returns since when the client has waited. */
-  enter() {
-    if (this.#since === void 0 || !this.wasJustQueued()) this.#since = now();
-    return this.#since;
-  }
-  /** Sends the client to the end of the queue, because it has got the lock. */
-  recordServed() {
-    this.#since = void 0;
-  }
-  recordOwnRelease() {
-    this.#turnEndedAt = now();
-    this.recordRelease();
-  }
-  recordRelease() {
-    const wall = Date.now();
-    if (Math.floor(wall / YIELD.period) !== Math.floor(this.#yieldStart / YIELD.period))
-      this.#yieldStart = wall;
-  }
-  /** @param {QueueTerms} insert one that has ended */
-  recordInsert({ wasQueued, wasRefused }) {
-    this.#queuedAt = wasQueued ? now() : -Infinity;
-    if (wasQueued || wasRefused) this.#turnedAwayAt = wasQueued ? -Infinity : now();
-  }
-  wasJustQueued() {
-    return now() < this.#queuedAt + RECENT;
-  }
-  /** Returns whether the client has lately met another holder at a node that does not queue. */
-  isRacing() {
-    return now() < this.#turnedAwayAt + RACE.period;
-  }
-  /** Returns how long to leave a free lock to others, because no node does. */
-  pause() {
-    if (!this.isRacing()) return 0;
-    const wall = Date.now();
-    const start = Math.max(RACE.pause - wall % RACE.period, Math.min(0, this.#yieldStart - wall));
-    const recency = Math.max(0, 1 - (now() - this.#turnEndedAt) / YIELD.afterTurn);
-    return Math.max(0, start + YIELD.longest * recency);
-  }
-};
-var QueueTerms = class {
-  wasQueued = false;
-  wasRefused = false;
-  #since;
-  #until;
-  /**
-   * @param {number} since
-   * @param {number} until
-   * @param {AbortSignal} signal ends the wait, but not the call, which must learn its outcome
-   */
-  constructor(since, until, signal) {
-    this.#since = since;
-    this.#until = until;
-    this.signal = signal;
-  }
-  /** Returns how long a node may hold an attempt that begins now. */
-  holdTime() {
-    return Math.min(this.#timeLeft(), MAX_HOLD);
-  }
-  headers() {
-    return {
-      "X-Kvorum-Queue-Ms": String(this.#timeLeft()),
-      "X-Kvorum-Waited-Ms": String(Math.floor(now() - this.#since))
-    };
-  }
-  /** @param {import('./call.js').Result} result */
-  record({ document, error }) {
-    this.wasQueued = (document ?? error?.problem)?.queued === true;
-    this.wasRefused = error instanceof ConditionFailedError;
-  }
-  #timeLeft() {
-    return this.signal.aborted ? 0 : Math.max(0, Math.ceil(this.#until - now()));
-  }
-};
-
 // src/locks.js
 var LOCK_OPTIONS = ["maxWait", "lease", "margin", "atLeast", "holder", "signal"];
 var DEFAULT_MAX_WAIT = 1e4;
-var POLL_BACKOFF = { initial: 10, max: 250 };
-var MAX_BUSY_TIME = 3e3;
-var FAIRNESS_PAUSE = 600;
-var MAX_HELD_REQUESTS = 64;
+var MAX_WAITING_INSERTS = { direct: 64, fetch: 2 };
 var MAX_PLACES = 1024;
+var PLACE_LIFETIME = 1e3;
 var Locks = class {
   #dispatcher;
   /** Only the first caller asks, so a backlog takes one place in the queue. */
-  #waiters = new KeyedMutex();
+  #callers = new KeyedMutex();
   /**
-   * The locks that were just released, and since when this client has kept each of them busy.
-   * @type {Map<string, { busySince: number }>}
-   */
-  #justReleased = /* @__PURE__ */ new Map();
-  /**
-   * Those of the most recently used locks.
-   * @type {Map<string, LockPlace>}
+   * The places that callers have left, oldest first. One who waits in short steps does not start over.
+   * @type {Map<string, { since: number, leftAt: number }>}
    */
   #places = /* @__PURE__ */ new Map();
-  #longPolls = 0;
+  /** How many acquisitions are under way. */
+  #waiting = 0;
   /** @param {import('./dispatcher.js').Dispatcher} dispatcher */
   constructor(dispatcher) {
     this.#dispatcher = dispatcher;
@@ -3688,189 +3840,72 @@ var Locks = class {
    * @param {string} name
    * @param {LockOptions} options
    */
-  acquire(name, options, { readsFirst = false } = {}) {
+  acquire(name, options, { readFirst = false } = {}) {
     const dispatcher = this.#dispatcher;
     const maxWait = options.maxWait ?? (options.atLeast ? 0 : DEFAULT_MAX_WAIT);
     const deadline = now() + checkDuration("maxWait", maxWait, { min: 0 });
     checkType("A lock's name", name, "string");
-    const subject = { key: keyOf(name), label: `lock ${JSON.stringify(name)}` };
+    const subject = { key: `lock:${name}`, label: `lock ${JSON.stringify(name)}` };
     const lease = new Lease(dispatcher, subject, options);
     return withAnySignal(
       [options.signal, dispatcher.closing],
-      (signal) => dispatcher.track(() => this.#poll(name, lease, { deadline, signal, readsFirst }))
+      (signal) => dispatcher.track(() => this.#acquireInTurn({ name, lease, deadline, signal, readFirst }))
     );
   }
-  /**
-   * @param {string} name
-   * @param {Lease} lease
-   * @param {Limits} limits
-   */
-  async #poll(name, lease, limits) {
-    const { deadline, signal } = limits;
-    const turn = this.#waiters.join(name);
-    let attempt = Promise.resolve();
+  /** @param {import('./acquisition.js').Waiter} waiter */
+  async #acquireInTurn(waiter) {
+    const { name, lease, deadline, signal } = waiter;
+    const turn = this.#callers.join(name);
+    const acquisition = new Acquisition(this.#dispatcher, waiter);
     try {
-      await wait(turn.ready, deadline - now(), { signal });
-      let busySince = this.#justReleased.get(name)?.busySince;
-      const place = this.#placeOf(name);
-      const waiter = { name, lease, place, since: place.enter(), wasQueued: false };
-      let skipsRead = this.#mayWriteFirst(waiter, limits);
-      for (let polls = 0; ; polls++) {
-        const pause = Math.min(place.pause(), deadline - now());
-        if (pause > 0) await sleep(pause, { signal });
-        attempt = this.#dispatcher.admit(() => this.#attempt(waiter, limits, skipsRead));
-        await wait(attempt, Infinity, { signal });
-        let isHeld;
-        try {
-          await attempt;
-          place.recordServed();
-          return this.#hold(waiter, turn, waiter.wasQueued ? now() : busySince ?? now());
-        } catch (error) {
-          if (!isTransient(error) || now() >= deadline) throw error;
-          isHeld = error instanceof LockHeldError;
-        }
-        busySince = void 0;
-        const mayQueue = isHeld && this.#mayQueue(lease, limits);
-        if (!waiter.wasQueued) {
-          const pollAt = Math.min(now() + backoff(polls, POLL_BACKOFF), deadline);
-          const waitsOutside = isHeld && (!mayQueue || place.isRacing());
-          if (waitsOutside && await this.#awaitRelease(name, limits)) place.recordRelease();
-          else await sleep(pollAt - now(), { signal });
-        }
-        skipsRead = mayQueue && !lease.mayBeWritten;
-      }
+      const heldHere = !await wait(turn.ready, deadline - now(), { signal });
+      await this.#run(acquisition, { name, heldHere });
+      signal.throwIfAborted();
+      return new FencedLock(this.#dispatcher, name, lease, turn.leave);
     } catch (error) {
       void this.#dispatcher.track(async () => {
-        await Promise.allSettled([attempt]);
-        if (error instanceof UnavailableError && !lease.etag) lease.abandonLater();
-        else await lease.abandon();
+        await Promise.allSettled([acquisition.request]);
+        await lease.abandon(error);
         turn.leave();
       });
       throw error;
     }
   }
-  /** @param {string} name */
-  #placeOf(name) {
-    const place = this.#places.get(name) ?? new LockPlace();
+  /**
+   * @param {Acquisition} acquisition
+   * @param {{ name: string, heldHere: boolean }} lock
+   */
+  async #run(acquisition, { name, heldHere }) {
+    const place = this.#places.get(name);
+    const since = place && now() < place.leftAt + PLACE_LIFETIME ? place.since : now();
+    this.#waiting++;
+    try {
+      await acquisition.run(since, () => ({ connections: this.#connections(), heldHere }));
+      this.#places.delete(name);
+    } catch (error) {
+      this.#keepPlace(name, since);
+      throw error;
+    } finally {
+      this.#waiting--;
+    }
+  }
+  /**
+   * @param {string} name
+   * @param {number} since
+   */
+  #keepPlace(name, since) {
     this.#places.delete(name);
-    this.#places.set(name, place);
+    this.#places.set(name, { since, leftAt: now() });
     const [oldest] = this.#places.keys();
     if (this.#places.size > MAX_PLACES) this.#places.delete(oldest);
-    return place;
   }
-  /**
-   * Throws LockHeldError if the lock is not free, after as long a wait as one request allows.
-   * @param {Waiter} waiter
-   * @param {Limits} limits
-   * @param {boolean} skipsRead
-   */
-  async #attempt(waiter, limits, skipsRead) {
-    const { name, lease, place, since } = waiter;
-    const { deadline, signal } = limits;
-    waiter.wasQueued = false;
-    if (!skipsRead) {
-      try {
-        return await tryAcquire(name, lease, signal);
-      } catch (error) {
-        if (!(error instanceof LockHeldError && this.#mayQueue(lease, limits))) throw error;
-      }
-    }
-    signal.throwIfAborted();
-    const until = Math.min(deadline, now() + lease.duration / 3);
-    const queue = this.#mayQueue(lease, limits) ? new QueueTerms(since, until, signal) : void 0;
-    const hasWon = await lease.writeFirst(deadline, queue);
-    if (queue) place.recordInsert(queue);
-    if (hasWon || hasWon === false && now() < deadline) {
-      waiter.wasQueued = Boolean(queue?.wasQueued);
-      if (!hasWon) throw lostRaceError(name);
-    } else {
-      await tryAcquire(name, lease, signal);
-    }
-  }
-  /**
-   * @param {Waiter} waiter
-   * @param {Limits} limits
-   */
-  #mayWriteFirst({ lease, place }, limits) {
-    if (place.wasJustQueued() && this.#mayQueue(lease, limits)) return true;
-    return !limits.readsFirst && !place.isRacing() && lease.mayWriteFirst(limits.deadline);
-  }
-  /**
-   * A waiter that has vanished may still get the lock, which atLeast would make costly.
-   * @param {Lease} lease
-   * @param {Limits} limits
-   */
-  #mayQueue(lease, { deadline }) {
-    const { retryWrites } = this.#dispatcher.cluster.settings;
-    return retryWrites && !lease.atLeast && now() < deadline && this.#canHoldRequest();
-  }
-  /** Behind fetch, connections may be so few that a held request would hold up the calls. */
-  #canHoldRequest() {
-    const { endpoints, transport, queuedCalls } = this.#dispatcher.cluster;
-    const usesFetch = endpoints.some(({ url }) => transport.usesHook?.(url) ?? true);
-    return !usesFetch && queuedCalls.size + this.#longPolls < MAX_HELD_REQUESTS;
-  }
-  /**
-   * @param {string} name
-   * @param {Limits} limits
-   */
-  async #awaitRelease(name, limits) {
-    if (!this.#canHoldRequest()) return false;
-    this.#longPolls++;
-    try {
-      return await awaitRelease(this.#dispatcher.cluster, keyOf(name), limits);
-    } finally {
-      this.#longPolls--;
-    }
-  }
-  /**
-   * @param {Waiter} waiter
-   * @param {import('./mutex.js').Turn} turn
-   * @param {number} busySince
-   */
-  #hold({ name, lease, place }, turn, busySince) {
-    return new FencedLock(this.#dispatcher, name, lease, {
-      onLost: turn.leave,
-      onReleased: () => {
-        place.recordOwnRelease();
-        this.#handOver(name, turn, busySince);
-      }
-    });
-  }
-  /**
-   * Other processes would never find the lock free if this client's next caller always got it at
-   * once. The nodes pause for them only while the lock has a queue.
-   * @param {string} name
-   * @param {import('./mutex.js').Turn} turn
-   * @param {number} busySince
-   */
-  #handOver(name, turn, busySince) {
-    const { cluster } = this.#dispatcher;
-    if (now() - busySince >= MAX_BUSY_TIME) {
-      cluster.schedule(FAIRNESS_PAUSE, turn.leave);
-      return;
-    }
-    const release = { busySince };
-    this.#justReleased.set(name, release);
-    cluster.schedule(FAIRNESS_PAUSE, () => {
-      if (this.#justReleased.get(name) === release) this.#justReleased.delete(name);
-    });
-    turn.leave();
+  #connections() {
+    const { usesFetch, queuedCalls } = this.#dispatcher.cluster;
+    const max = usesFetch ? MAX_WAITING_INSERTS.fetch : MAX_WAITING_INSERTS.direct;
+    if (queuedCalls.size >= max) return "none";
+    return usesFetch || this.#waiting > max ? "scarce" : "free";
   }
 };
-var keyOf = (name) => `lock:${name}`;
-async function tryAcquire(name, lease, signal) {
-  const found = await lease.read({ signal });
-  if (found && !lease.owns(found)) throw heldError(name, found.value);
-  signal.throwIfAborted();
-  if (!await lease.acquire(found)) throw lostRaceError(name);
-}
-var lostRaceError = (name) => new LockHeldError(`The lock "${name}" was just acquired by another client`);
-function heldError(name, value) {
-  const state = value?.holder ? `is held by ${value.holder}` : `is blocked by another kind of value in "${keyOf(name)}"`;
-  const suffix = value?.released ? ", for its minimum hold time" : "";
-  return new LockHeldError(`The lock "${name}" ${state}${suffix}`);
-}
 
 // src/watch.js
 var WATCH_OPTIONS = [
@@ -4817,7 +4852,7 @@ var Once = class {
     const isAlone = !this.#waiting.has(key) && !this.#runners.has(key);
     this.#waiting.set(key, (this.#waiting.get(key) ?? 0) + 1);
     try {
-      if (isAlone && lease.mayWriteFirst(limits.deadline)) {
+      if (isAlone && mayWriteFirst(lease.terms, limits.deadline - now())) {
         if (await this.#writeFirst(runner, limits)) return void 0;
       }
       return await this.#poll(runner, limits);
@@ -4837,12 +4872,12 @@ var Once = class {
    */
   async #writeFirst({ key, lease }, { deadline, signal }) {
     signal.throwIfAborted();
+    const write = () => lease.acquire({ timeout: blindTimeout(deadline - now()) }).catch((error) => {
+      if (isDeniedLogin(error)) throw error;
+      return false;
+    });
     try {
-      return await this.#acquire(
-        key,
-        async () => Boolean(await lease.writeFirst(deadline)),
-        signal
-      );
+      return await this.#acquire(key, write, signal);
     } catch (error) {
       if (signal.aborted || !isTransient(error)) throw error;
       return false;
@@ -4871,8 +4906,8 @@ var Once = class {
     const { key, lease, fingerprint } = runner;
     let found = await this.#read(key, { delay, signal });
     if (found ? lease.owns(found) : !this.#runners.get(key)?.isLapsed()) {
-      const own = found;
-      if (await this.#acquire(key, () => lease.acquire(own), signal)) return void 0;
+      const ifMatch = found?.etag;
+      if (await this.#acquire(key, () => lease.acquire({ ifMatch }), signal)) return void 0;
       found = await this.#read(key, { delay: 0, signal });
     }
     const stored = decodeResult(found, fingerprint);
@@ -4901,8 +4936,7 @@ var Once = class {
    */
   async #withdraw({ key, lease }, error) {
     await Promise.allSettled([this.#acquisitions.get(key)]);
-    if (error instanceof UnavailableError && !lease.etag) lease.abandonLater();
-    else await lease.abandon();
+    await lease.abandon(error);
   }
   /**
    * Reads the key after the delay, or sooner if another caller does.
@@ -4933,9 +4967,9 @@ var Once = class {
     });
     response.catch(() => {
     });
-    const poll2 = { due, response };
-    this.#polls.set(key, poll2);
-    return poll2;
+    const poll = { due, response };
+    this.#polls.set(key, poll);
+    return poll;
   }
 };
 
@@ -5617,14 +5651,15 @@ var Kvorum = class {
     const checked = checkOptions(options, LOCK_OPTIONS);
     try {
       const maxWait = checked.maxWait ?? 0;
-      return await this.#locks.acquire(name, { ...checked, maxWait }, { readsFirst: true });
+      return await this.#locks.acquire(name, { ...checked, maxWait }, { readFirst: true });
     } catch (error) {
       if (error instanceof LockHeldError) return void 0;
       throw error;
     }
   }
   /**
-   * Runs the work under a lock, and releases the lock afterwards.
+   * Runs the work under a lock, and releases the lock afterwards. Throws the work's error, or else
+   * LockLostError if the lock was lost meanwhile.
    * @template T
    * @param {string} name
    * @param {(lock: FencedLock) => T | Promise<T>} work
@@ -5636,12 +5671,16 @@ var Kvorum = class {
       throw new TypeError("A generator would run after the release. Use lock() inside it instead");
     }
     const lock = await this.lock(name, options);
+    let result;
     try {
       lock.signal.throwIfAborted();
-      return await work(lock);
-    } finally {
-      await lock.close();
+      result = await work(lock);
+    } catch (error) {
+      await Promise.allSettled([lock.close()]);
+      throw error;
     }
+    await lock.close();
+    return result;
   }
   /**
    * Runs the work once per key, and gives every caller its result as get() would return it, with
@@ -6144,6 +6183,7 @@ var Kvorum2 = class extends Kvorum {
   Kvorum,
   KvorumError,
   LockHeldError,
+  LockLostError,
   Mirror,
   Operation,
   Outcome,

@@ -13,7 +13,7 @@ const MAX_OPEN_ATTEMPTS = 3;
 const MIN_ATTEMPT_TIME = 500;
 /** How often a silent attempt is looked at, and the least time between two probes for it. */
 const REVIEW_INTERVAL = 50;
-export const PROBE_INTERVAL = 250;
+const PROBE_INTERVAL = 250;
 
 /** The retry loop of calls that share a request. Each attempt carries the calls that are left. */
 export class Batch {

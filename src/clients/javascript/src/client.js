@@ -319,7 +319,7 @@ export class Kvorum {
     const checked = checkOptions(options, LOCK_OPTIONS);
     try {
       const maxWait = checked.maxWait ?? 0;
-      return await this.#locks.acquire(name, { ...checked, maxWait }, { readsFirst: true });
+      return await this.#locks.acquire(name, { ...checked, maxWait }, { readFirst: true });
     } catch (error) {
       if (error instanceof LockHeldError) return undefined;
       throw error;
@@ -327,7 +327,8 @@ export class Kvorum {
   }
 
   /**
-   * Runs the work under a lock, and releases the lock afterwards.
+   * Runs the work under a lock, and releases the lock afterwards. Throws the work's error, or else
+   * LockLostError if the lock was lost meanwhile.
    * @template T
    * @param {string} name
    * @param {(lock: FencedLock) => T | Promise<T>} work
@@ -339,12 +340,16 @@ export class Kvorum {
       throw new TypeError('A generator would run after the release. Use lock() inside it instead');
     }
     const lock = await this.lock(name, options);
+    let result;
     try {
       lock.signal.throwIfAborted();
-      return await work(lock);
-    } finally {
-      await lock.close();
+      result = await work(lock);
+    } catch (error) {
+      await Promise.allSettled([lock.close()]);
+      throw error;
     }
+    await lock.close();
+    return result;
   }
 
   /**

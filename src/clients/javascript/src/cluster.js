@@ -55,6 +55,11 @@ export class Cluster {
     return this.endpoints.some(({ url }) => this.transport.usesHook?.(url));
   }
 
+  /** Only the transport of node:http has hooks to look for. All others use fetch throughout. */
+  get usesFetch() {
+    return !this.transport.usesHook || this.usesHook;
+  }
+
   /** Whether a request can be sent twice without the client's knowledge. A hook may retry. */
   get mayResend() {
     return this.transport.mayResend || this.usesHook;

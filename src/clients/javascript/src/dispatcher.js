@@ -17,7 +17,7 @@ import { Deferred, wait } from './time.js';
  * @typedef {object} QueueOptions
  * @property {boolean} [ref] false lets the process exit during the call
  * @property {boolean} [urgent] whether the call bypasses the application's calls
- * @property {import('./place.js').QueueTerms} [queue] lets an insert wait at a node
+ * @property {import('./queue.js').QueueTerms} [queue] lets an insert wait at a node
  * @property {Ticket} [ticket] the place of the work that the call belongs to
  * @property {boolean} [hasPredecessor] whether a write of its explicit batch may still precede it
  * @property {object} [part] the part of an explicit batch that the call belongs to
@@ -144,7 +144,7 @@ export class Dispatcher {
    * An insert that may wait bypasses the order of its key and the outbox, so that it holds up no
    * other call.
    * @param {Operation} operation
-   * @param {import('./place.js').QueueTerms} queue
+   * @param {import('./queue.js').QueueTerms} queue
    * @param {CallOptions} options
    */
   async #runQueued(operation, queue, options) {

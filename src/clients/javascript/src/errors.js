@@ -52,6 +52,12 @@ export class LockHeldError extends KvorumError {
   code = 'lock_held';
 }
 
+/** The lock was lost before its release, so another holder may have run meanwhile. */
+export class LockLostError extends KvorumError {
+  name = 'LockLostError';
+  code = 'lock_lost';
+}
+
 /** Another caller of once() was still running its function when the wait ended. */
 export class InProgressError extends KvorumError {
   name = 'InProgressError';
@@ -145,6 +151,14 @@ export function isTransient(error) {
   if (error instanceof FingerprintMismatchError || error instanceof ResultNotStoredError)
     return false;
   return error instanceof KvorumError;
+}
+
+/**
+ * Returns whether a further request would only count as another failed login.
+ * @param {unknown} error
+ */
+export function isDeniedLogin(error) {
+  return error instanceof RejectedError && error.code === 'unauthenticated';
 }
 
 export function closedError() {

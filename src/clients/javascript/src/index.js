@@ -9,6 +9,7 @@ export {
   InProgressError,
   KvorumError,
   LockHeldError,
+  LockLostError,
   RejectedError,
   ResultNotStoredError,
   SiblingsError,

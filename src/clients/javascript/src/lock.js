@@ -1,4 +1,4 @@
-import { KvorumError } from './errors.js';
+import { LockLostError } from './errors.js';
 import { CHECK_INTERVAL } from './lease.js';
 import { now, onAbort, startTimer } from './time.js';
 
@@ -6,7 +6,7 @@ import { now, onAbort, startTimer } from './time.js';
 export class FencedLock {
   #dispatcher;
   #lease;
-  #listener;
+  #onEnded;
   /** Aborts when the lock is closed or lost. */
   #holding = new AbortController();
   #loss = new AbortController();
@@ -19,13 +19,13 @@ export class FencedLock {
    * @param {import('./dispatcher.js').Dispatcher} dispatcher
    * @param {string} name
    * @param {import('./lease.js').Lease} lease
-   * @param {{ onReleased(): void, onLost(): void }} listener
+   * @param {() => void} onEnded is called when the lock is lost, and after its release
    */
-  constructor(dispatcher, name, lease, listener) {
+  constructor(dispatcher, name, lease, onEnded) {
     this.name = name;
     this.#dispatcher = dispatcher;
     this.#lease = lease;
-    this.#listener = listener;
+    this.#onEnded = onEnded;
     lease.keptUntil = now() + lease.atLeast;
     this.#removeCloseListener = onAbort(dispatcher.cluster.signal, () =>
       this.#lose("The lock's client was closed"),
@@ -39,7 +39,7 @@ export class FencedLock {
     return this.#lease.fencingToken;
   }
 
-  /** Aborts when the lock is lost, with a KvorumError as its reason. */
+  /** Aborts when the lock is lost, with a LockLostError as its reason. */
   get signal() {
     this.#checkExpiry();
     return this.#loss.signal;
@@ -60,15 +60,21 @@ export class FencedLock {
     return new Promise((resolve) => onAbort(signal, () => resolve(signal.reason.message)));
   }
 
-  /** Releases the lock. A failure is only logged, and the lock then expires. */
-  close() {
+  /**
+   * Releases the lock. The first call throws LockLostError if the lock was lost. A release that
+   * fails is logged, and retried in the background.
+   */
+  async close() {
+    if (this.#release) return this.#release;
     this.#checkExpiry();
     this.#stopHolding();
-    this.#release ??= this.#dispatcher.track(async () => {
-      await this.#lease.release();
-      this.#listener.onReleased();
-    });
-    return this.#release;
+    this.#release = this.#dispatcher.track(() => this.#lease.release()).then(this.#onEnded);
+    await this.#release;
+    this.#loss.signal.throwIfAborted();
+    if (this.#lease.wasTaken)
+      throw new LockLostError(
+        `The lock "${this.name}" was deleted or taken over before its release`,
+      );
   }
 
   /** Like close(), but ignores atLeast, so that another process can retry a failed job. */
@@ -113,7 +119,7 @@ export class FencedLock {
   #lose(reason) {
     if (this.#holding.signal.aborted) return;
     this.#stopHolding();
-    this.#listener.onLost();
-    this.#loss.abort(new KvorumError(reason, { code: 'lock_lost' }));
+    this.#onEnded();
+    this.#loss.abort(new LockLostError(reason));
   }
 }

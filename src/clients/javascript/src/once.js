@@ -1,10 +1,11 @@
+import { POLL_BACKOFF } from './acquisition.js';
 import { checkDuration } from './arguments.js';
 import { Entry } from './entry.js';
 import { decodeResult, hashFingerprint } from './envelope.js';
-import { InProgressError, isTransient, UnavailableError } from './errors.js';
+import { InProgressError, isDeniedLogin, isTransient } from './errors.js';
 import { parse } from './json.js';
-import { POLL_BACKOFF } from './locks.js';
 import { Operation } from './operations.js';
+import { blindTimeout, mayWriteFirst } from './plan.js';
 import { Runner } from './runner.js';
 import { backoff, Deferred, now, wait, withAnySignal } from './time.js';
 import { UnstoredResults } from './unstored.js';
@@ -121,7 +122,7 @@ export class Once {
     const isAlone = !this.#waiting.has(key) && !this.#runners.has(key);
     this.#waiting.set(key, (this.#waiting.get(key) ?? 0) + 1);
     try {
-      if (isAlone && lease.mayWriteFirst(limits.deadline)) {
+      if (isAlone && mayWriteFirst(lease.terms, limits.deadline - now())) {
         if (await this.#writeFirst(runner, limits)) return undefined;
       }
       return await this.#poll(runner, limits);
@@ -142,12 +143,13 @@ export class Once {
    */
   async #writeFirst({ key, lease }, { deadline, signal }) {
     signal.throwIfAborted();
+    const write = () =>
+      lease.acquire({ timeout: blindTimeout(deadline - now()) }).catch((error) => {
+        if (isDeniedLogin(error)) throw error;
+        return false;
+      });
     try {
-      return await this.#acquire(
-        key,
-        async () => Boolean(await lease.writeFirst(deadline)),
-        signal,
-      );
+      return await this.#acquire(key, write, signal);
     } catch (error) {
       if (signal.aborted || !isTransient(error)) throw error;
       return false;
@@ -179,8 +181,8 @@ export class Once {
     let found = await this.#read(key, { delay, signal });
     // If the key has expired in an outage, this client's runner is about to write it again.
     if (found ? lease.owns(found) : !this.#runners.get(key)?.isLapsed()) {
-      const own = found;
-      if (await this.#acquire(key, () => lease.acquire(own), signal)) return undefined;
+      const ifMatch = found?.etag;
+      if (await this.#acquire(key, () => lease.acquire({ ifMatch }), signal)) return undefined;
       found = await this.#read(key, { delay: 0, signal });
     }
     const stored = decodeResult(found, fingerprint);
@@ -213,8 +215,7 @@ export class Once {
    */
   async #withdraw({ key, lease }, error) {
     await Promise.allSettled([this.#acquisitions.get(key)]);
-    if (error instanceof UnavailableError && !lease.etag) lease.abandonLater();
-    else await lease.abandon();
+    await lease.abandon(error);
   }
 
   /**

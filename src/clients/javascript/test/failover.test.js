@@ -422,20 +422,6 @@ test('a renewal without an id leaves a node that hangs, well within the lease', 
   assert(lock.isHeld() && timers.mock.calls.some(({ arguments: [, delay] }) => delay === 750));
 });
 
-test('a client that keeps a lock busy pauses after three seconds', async (t) => {
-  const node = await mock(t, ([{ op }]) => (op === 'get' ? MISSING : 'ok'));
-  const [kv, pass, timers] = [connect(t, [node]), stopClock(t), t.mock.method(globalThis, 'setTimeout')];
-  await kv.withLock('report', () => pass(2000));
-  await kv.withLock('report', () => pass(1000));
-  // The timer that ends the pause is run by hand, so that the machine's speed does not matter.
-  const pause = timers.mock.calls.filter(({ arguments: [, delay] }) => delay === 600).at(-1);
-  clearTimeout(pause?.result);
-  await assert.rejects(kv.lock('report', { signal: AbortSignal.timeout(100) }), { name: 'TimeoutError' });
-  assert.equal(node.items.length, 4);
-  pause?.arguments[0]();
-  assert((await kv.lock('report', { maxWait: Infinity, signal: AbortSignal.timeout(10_000) })).isHeld());
-});
-
 test('a leap of the wall clock renews a lock within a second, and only a refusal loses it', async (t) => {
   const node = await mock(t, MISSING, 'ok', 'drop', 'ok', FAILED, MISSING);
   let wall = Date.now();

@@ -118,24 +118,31 @@ test('a watch resumes from an id', async (t) => {
 
 test('a lock excludes others, renews itself and tells of its loss', async (t) => {
   const [kv, key] = [connect(t), newKey()];
-  const second = await kv.withLock(key, async (first) => {
-    const [millis, counter] = (await kv.getEntry(`lock:${key}`))?.timestamp?.split('.').map(BigInt) ?? [];
-    assert(first.token > 2n ** 53n && first.token <= millis * 65536n + counter);
-    await until(async () => (await kv.get(`lock:${key}`)).renewed);
-    assert(first.isHeld() && !await kv.tryLock(key));
-    await assert.rejects(kv.lock(key, { maxWait: 50 }), { name: 'LockHeldError', message: /held by me/ });
-    await assert.rejects(kv.lock(key, { signal: AbortSignal.timeout(50), maxWait: Infinity }), { name: 'TimeoutError' });
-    await kv.delete(`lock:${key}`);
-    await until(() => first.signal.aborted);
-    assert.match(await first.lost(), /no longer exists/);
-    const next = await kv.lock(key, { atLeast: 600_000 });
-    assert(next.token > first.token && !first.isHeld());
-    return next;
-  }, { lease: 6000, holder: 'me' });
+  const first = await kv.lock(key, { lease: 6000, holder: 'me' });
+  const [millis, counter] = (await kv.getEntry(`lock:${key}`))?.timestamp?.split('.').map(BigInt) ?? [];
+  assert(first.token > 2n ** 53n && first.token <= millis * 65536n + counter);
+  await until(async () => (await kv.get(`lock:${key}`)).renewed);
+  assert(first.isHeld() && !await kv.tryLock(key));
+  await assert.rejects(kv.lock(key, { maxWait: 50 }), { name: 'LockHeldError', message: /held by me/ });
+  await assert.rejects(kv.lock(key, { signal: AbortSignal.timeout(50), maxWait: Infinity }), { name: 'TimeoutError' });
+  await kv.delete(`lock:${key}`);
+  await until(() => first.signal.aborted);
+  assert.match(await first.lost(), /no longer exists/);
+  const second = await kv.lock(key, { atLeast: 600_000 });
+  assert(second.token > first.token && !first.isHeld());
+  await assert.rejects(first.close(), { name: 'LockLostError' });
   assert(second.isHeld() && !await kv.tryLock(key));
   await second.close();
   await assert.rejects(kv.lock(key, { maxWait: 0 }), /minimum hold time/);
   assert(!second.signal.aborted);
+});
+
+test('a block fails if its lock was deleted before any renewal could notice', async (t) => {
+  const kv = connect(t);
+  for (const atLeast of [0, 60_000]) {
+    const key = newKey();
+    await assert.rejects(kv.withLock(key, () => kv.delete(`lock:${key}`), { atLeast }), { code: 'lock_lost' });
+  }
 });
 
 test('a paused holder knows of its loss at once', async (t) => {
@@ -160,11 +167,12 @@ for (const [what, code] of [
   });
 }
 
+async function countQueued() {
+  const pages = await Promise.all(setting('TEST_NODES').split(' ').map(async (url) => (await fetch(`${url}/metrics`)).text()));
+  return pages.reduce((sum, page) => sum + Number(/^kvorum_inserts_waiting\S* (\S+)/m.exec(page)?.[1]), 0);
+}
+
 test('clients get a lock in order of arrival, but not one that was aborted', async (t) => {
-  async function countQueued() {
-    const pages = await Promise.all(setting('TEST_NODES').split(' ').map(async (url) => (await fetch(`${url}/metrics`)).text()));
-    return pages.reduce((sum, page) => sum + Number(/^kvorum_inserts_waiting\S* (\S+)/m.exec(page)?.[1]), 0);
-  }
   const [kv, key, leaving] = [connect(t), newKey(), new AbortController()];
   const holder = await kv.lock(key);
   /** @type {number[]} */
@@ -172,7 +180,11 @@ test('clients get a lock in order of arrival, but not one that was aborted', asy
   const waiters = [];
   for (const number of [0, 1, 2, 3]) {
     const options = { maxWait: LONG, signal: number === 1 ? leaving.signal : undefined };
-    waiters.push(connect(t).withLock(key, () => served.push(number), options));
+    // tryLock() begins with the long wait of a reservation, so the waiter stays in the queue.
+    waiters.push(connect(t).tryLock(key, options).then((lock) => {
+      served.push(number);
+      return lock?.close();
+    }));
     await until(async () => await countQueued() === number + 1);
   }
   const ended = Promise.allSettled(waiters);
@@ -219,15 +231,16 @@ test('TLS, tokens and certificates', async (t) => {
   assert.throws(() => new Kvorum(node, { authorities: `${files}/token` }), /PEM/);
 });
 
-test('a web page uses the client without a bundler', async (t) => {
+test('a web page uses the client without a bundler, and queues for a lock', async (t) => {
   const [kv, key, origin] = [connect(t), newKey(), new URL(setting('TEST_PAGE'))];
   await fillQuota(kv);
+  const lock = await kv.lock(key, { lease: 2 * LONG });
   // The first endpoint is the page's own server, which is no node.
   const page = `<script type="module">
     import { Kvorum } from '/src/index.js';
     const kv = new Kvorum(['${origin}', '${setting('TEST_NODES')}'], { timeout: ${LONG} });
     const watch = await kv.watch('${key}');
-    await kv.withLock('${key}', () => kv.add('${key}sum', 2n ** 60n));
+    await kv.withLock('${key}', () => kv.add('${key}sum', 2n ** 60n), { maxWait: ${LONG} });
     const sum = (await watch.next()).value.value;
     await kv.put('${key}refusal', await kv.put('full:${key}', 'x').then(() => 'none', (failure) => failure.cause.code));
     await kv.put('${key}seen', sum + 1n);
@@ -245,6 +258,8 @@ test('a web page uses the client without a bundler', async (t) => {
     if (browser.kill()) await once(browser, 'exit');
     await rm(profile, { recursive: true, maxRetries: 10 });
   });
+  await until(countQueued);
+  await lock.close();
   await until(async () => await kv.get(`${key}seen`) === 2n ** 60n + 1n);
   assert.equal(await kv.get(`${key}refusal`), 'quota_exceeded');
 });

@@ -98,10 +98,6 @@ export class MockNode {
   items = [];
   /** @type {number[][]} the X-Kvorum-Queue-Ms and X-Kvorum-Waited-Ms of each batch that has them */
   waits = [];
-  /** @type {string[]} */
-  longPolls = [];
-  /** Whether a long poll finds its key free. Otherwise it is refused. */
-  freesKeys = false;
   /** How many requests that were hanging have been closed. */
   hangUps = 0;
   /** @type {unknown[][]} */
@@ -133,11 +129,6 @@ export class MockNode {
     const { 'x-kvorum-queue-ms': queue, 'x-kvorum-waited-ms': waited } = request.headers;
     if (queue) this.waits.push([Number(queue), Number(waited)]);
     if (this.frozen) return;
-    if (request.url?.includes('?wait=')) {
-      this.longPolls.push(request.url);
-      const answer = this.freesKeys ? problem(404, 'not_found') : problem(400, 'bad_request');
-      return response.writeHead(answer.status).end(JSON.stringify(answer));
-    }
     if (this.sick) response.setHeader('X-Kvorum-Sick', 'isolated');
     if (request.url?.includes('watch=true')) {
       this.watches.push([request.url, request.headers['last-event-id']]);

@@ -1,4 +1,3 @@
-export const PROBE_INTERVAL: 250;
 /** The retry loop of calls that share a request. Each attempt carries the calls that are left. */
 export class Batch {
     /**

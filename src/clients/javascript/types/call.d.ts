@@ -31,7 +31,7 @@ export class Call {
      * @param {Operation} [request.operation]
      * @param {string} [request.path] the page to get, if there is no operation
      * @param {object} [request.part] the part of an explicit batch that the operation belongs to
-     * @param {import('./place.js').QueueTerms} [request.queue] lets an insert wait at a node
+     * @param {import('./queue.js').QueueTerms} [request.queue] lets an insert wait at a node
      * @param {boolean} [request.ref] false lets the process exit during the call
      * @param {CallOptions} options
      */
@@ -39,7 +39,7 @@ export class Call {
         operation?: Operation | undefined;
         path?: string | undefined;
         part?: object | undefined;
-        queue?: import("./place.js").QueueTerms | undefined;
+        queue?: import("./queue.js").QueueTerms | undefined;
         ref?: boolean | undefined;
     }, { timeout, signal }: CallOptions);
     isDone: boolean;
@@ -61,7 +61,7 @@ export class Call {
     onFailedAttempt: (() => void) | undefined;
     operation: Operation | undefined;
     path: string | undefined;
-    queue: import("./place.js").QueueTerms | undefined;
+    queue: import("./queue.js").QueueTerms | undefined;
     ref: boolean;
     /** The part of an explicit batch, or the pipeline, whose request the call shares. */
     part: object | undefined;

@@ -149,7 +149,8 @@ export class Kvorum {
      */
     tryLock(name: string, options?: LockOptions): Promise<FencedLock | undefined>;
     /**
-     * Runs the work under a lock, and releases the lock afterwards.
+     * Runs the work under a lock, and releases the lock afterwards. Throws the work's error, or else
+     * LockLostError if the lock was lost meanwhile.
      * @template T
      * @param {string} name
      * @param {(lock: FencedLock) => T | Promise<T>} work

@@ -37,6 +37,8 @@ export class Cluster {
     transport: import("./transport.js").Transport;
     /** Whether requests follow a replaced global fetch, which may happen at any time. */
     get usesHook(): boolean;
+    /** Only the transport of node:http has hooks to look for. All others use fetch throughout. */
+    get usesFetch(): boolean;
     /** Whether a request can be sent twice without the client's knowledge. A hook may retry. */
     get mayResend(): boolean;
     /** Has each endpoint's name looked up once, so that a failover waits for no name server. */

@@ -5,7 +5,7 @@
  * @typedef {object} QueueOptions
  * @property {boolean} [ref] false lets the process exit during the call
  * @property {boolean} [urgent] whether the call bypasses the application's calls
- * @property {import('./place.js').QueueTerms} [queue] lets an insert wait at a node
+ * @property {import('./queue.js').QueueTerms} [queue] lets an insert wait at a node
  * @property {Ticket} [ticket] the place of the work that the call belongs to
  * @property {boolean} [hasPredecessor] whether a write of its explicit batch may still precede it
  * @property {object} [part] the part of an explicit batch that the call belongs to
@@ -75,7 +75,7 @@ export type QueueOptions = {
     /**
      * lets an insert wait at a node
      */
-    queue?: import("./place.js").QueueTerms | undefined;
+    queue?: import("./queue.js").QueueTerms | undefined;
     /**
      * the place of the work that the call belongs to
      */

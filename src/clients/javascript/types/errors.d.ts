@@ -23,6 +23,11 @@ export function proxyError(status: number, { isWrite }?: {
  * @param {unknown} error
  */
 export function isTransient(error: unknown): boolean;
+/**
+ * Returns whether a further request would only count as another failed login.
+ * @param {unknown} error
+ */
+export function isDeniedLogin(error: unknown): boolean;
 export function closedError(): RejectedError;
 /**
  * @param {string} subject
@@ -70,6 +75,9 @@ export class ConditionFailedError extends KvorumError {
 }
 /** Somebody else held the lock until the wait ended. */
 export class LockHeldError extends KvorumError {
+}
+/** The lock was lost before its release, so another holder may have run meanwhile. */
+export class LockLostError extends KvorumError {
 }
 /** Another caller of once() was still running its function when the wait ended. */
 export class InProgressError extends KvorumError {

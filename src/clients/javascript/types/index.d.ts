@@ -18,5 +18,5 @@ export type WatchOptions = import("./watch.js").WatchOptions;
 export type MirrorStatus = import("./mirror.js").MirrorStatus;
 export type WatchEvent<T = any> = import("./watch.js").WatchEvent<T>;
 export type MirrorOptions<T = any> = import("./mirror.js").MirrorOptions<T>;
-export { ConditionFailedError, FingerprintMismatchError, InProgressError, KvorumError, LockHeldError, RejectedError, ResultNotStoredError, SiblingsError, UnavailableError, UnknownOutcomeError } from "./errors.js";
+export { ConditionFailedError, FingerprintMismatchError, InProgressError, KvorumError, LockHeldError, LockLostError, RejectedError, ResultNotStoredError, SiblingsError, UnavailableError, UnknownOutcomeError } from "./errors.js";
 export { Operation, Outcome } from "./operations.js";

@@ -9,10 +9,13 @@
  * @property {boolean} [mayLapse] whether renewals go on after the lease has run out, and write the
  *   key again if it has expired
  */
+/**
+ * A write that asks for the key. Its TTL is by default the lease with its margin. Without `ifMatch`,
+ * the key must have no value.
+ * @typedef {{ ttl?: number, ifMatch?: string } & DispatchOptions} Claim
+ */
 /** Timers stand still while the machine sleeps, so the clocks are read at least this often. */
 export const CHECK_INTERVAL: 500;
-/** The longest TTL for which an unowned lock is risked, and how long its removal is retried. */
-export const MAX_BLIND_TTL: 60000;
 /** One contender's requests to acquire, renew and release a lease. */
 export class Lease {
     /**
@@ -35,11 +38,13 @@ export class Lease {
      * @type {Error | undefined}
      */
     renewalError: Error | undefined;
+    /** Whether a release was refused, and no read has shown that the key was held without a break. */
+    wasTaken: boolean;
     duration: number;
     atLeast: number;
     ttl: number;
-    /** Whether a write of this contender was or may have been applied. */
-    get mayBeWritten(): boolean;
+    /** @returns {import('./plan.js').Terms} */
+    get terms(): import("./plan.js").Terms;
     remaining(): number;
     /**
      * The fields tell a pending entry from the result that replaces it, which has the same id.
@@ -47,24 +52,16 @@ export class Lease {
      */
     owns({ value }: Entry): boolean;
     /**
-     * Makes one attempt, and returns false if another contender was faster. It takes no signal,
-     * because a release needs the write's result.
-     * @param {Entry | undefined} found the key's entry, which must be this contender's own
-     * @param {DispatchOptions} [options]
+     * Makes one attempt, and returns false if another contender was faster. A lease begins only with
+     * an acknowledged write, so one of unknown outcome that turns out to stand is made again.
+     * @param {Claim} claim
      */
-    acquire(found: Entry | undefined, options?: DispatchOptions): Promise<boolean>;
+    acquire(claim: Claim): Promise<boolean>;
     /**
-     * In an outage a read fails harmlessly, whereas a write may take a key that nobody uses. A read
-     * also gets past a node that hangs, which a write does only if it may be retried.
-     * @param {number} deadline
+     * Like acquire(), but begins no lease. A reservation that leaves no ETag has already expired.
+     * @param {Claim} claim
      */
-    mayWriteFirst(deadline: number): boolean;
-    /**
-     * Like acquire(), without a read before. Returns undefined after a failure that a read explains.
-     * @param {number} deadline
-     * @param {import('./place.js').QueueTerms} [queue]
-     */
-    writeFirst(deadline: number, queue?: import("./place.js").QueueTerms): Promise<boolean | undefined>;
+    reserve(claim: Claim): Promise<boolean>;
     /**
      * Renews the lease until the signal aborts, the lease runs out, or the key is lost.
      * @param {AbortSignal} signal
@@ -76,12 +73,13 @@ export class Lease {
      * @returns {Promise<string | undefined>} why the key is lost, if it is
      */
     renewIfDue(): Promise<string | undefined>;
-    /** A failure is only logged, because the key then expires. */
+    /** Logs a failure. In an outage, the attempts go on in the background. */
     release(): Promise<void>;
-    /** Undoes an acquisition that has failed. In an outage, this goes on in the background. */
-    abandon(until?: number): Promise<void>;
-    /** Like abandon(), but delays neither close() nor the end of the process. */
-    abandonLater(until?: number): void;
+    /**
+     * Undoes an acquisition that has failed. In an outage, this goes on in the background.
+     * @param {unknown} cause
+     */
+    abandon(cause: unknown): Promise<void>;
     /** @param {DispatchOptions} options */
     read(options: DispatchOptions): Promise<Entry<any> | undefined>;
     #private;
@@ -105,6 +103,14 @@ export type Subject = {
      */
     mayLapse?: boolean | undefined;
 };
+/**
+ * A write that asks for the key. Its TTL is by default the lease with its margin. Without `ifMatch`,
+ * the key must have no value.
+ */
+export type Claim = {
+    ttl?: number;
+    ifMatch?: string;
+} & DispatchOptions;
 import type { Entry } from './entry.js';
 import type { DispatchOptions } from './dispatcher.js';
 import type { Dispatcher } from './dispatcher.js';

@@ -4,16 +4,13 @@ export class FencedLock {
      * @param {import('./dispatcher.js').Dispatcher} dispatcher
      * @param {string} name
      * @param {import('./lease.js').Lease} lease
-     * @param {{ onReleased(): void, onLost(): void }} listener
+     * @param {() => void} onEnded is called when the lock is lost, and after its release
      */
-    constructor(dispatcher: import("./dispatcher.js").Dispatcher, name: string, lease: import("./lease.js").Lease, listener: {
-        onReleased(): void;
-        onLost(): void;
-    });
+    constructor(dispatcher: import("./dispatcher.js").Dispatcher, name: string, lease: import("./lease.js").Lease, onEnded: () => void);
     name: string;
     /** The fencing token, which is greater than that of every earlier holder. */
     get token(): bigint;
-    /** Aborts when the lock is lost, with a KvorumError as its reason. */
+    /** Aborts when the lock is lost, with a LockLostError as its reason. */
     get signal(): AbortSignal;
     /** Returns whether the lease is still valid, by the clock alone. Once false, it stays false. */
     isHeld(): boolean;
@@ -22,7 +19,10 @@ export class FencedLock {
      * @returns {Promise<string>}
      */
     lost(): Promise<string>;
-    /** Releases the lock. A failure is only logged, and the lock then expires. */
+    /**
+     * Releases the lock. The first call throws LockLostError if the lock was lost. A release that
+     * fails is logged, and retried in the background.
+     */
     close(): Promise<void>;
     /** Like close(), but ignores atLeast, so that another process can retry a failed job. */
     closeNow(): Promise<void>;

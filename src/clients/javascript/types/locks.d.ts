@@ -8,20 +8,7 @@
  * @property {AbortSignal} [signal] ends the wait
  */
 export const LOCK_OPTIONS: string[];
-export namespace POLL_BACKOFF {
-    let initial: number;
-    let max: number;
-}
-/** @typedef {{ deadline: number, signal: AbortSignal, readsFirst: boolean }} Limits */
-/**
- * @typedef {object} Waiter
- * @property {string} name
- * @property {Lease} lease
- * @property {LockPlace} place
- * @property {number} since when the client began to wait
- * @property {boolean} wasQueued whether the latest attempt went through a node's queue
- */
-/** How one client's callers wait for locks. */
+/** How one client's callers share their waits for locks. */
 export class Locks {
     /** @param {import('./dispatcher.js').Dispatcher} dispatcher */
     constructor(dispatcher: import("./dispatcher.js").Dispatcher);
@@ -29,8 +16,8 @@ export class Locks {
      * @param {string} name
      * @param {LockOptions} options
      */
-    acquire(name: string, options: LockOptions, { readsFirst }?: {
-        readsFirst?: boolean | undefined;
+    acquire(name: string, options: LockOptions, { readFirst }?: {
+        readFirst?: boolean | undefined;
     }): Promise<FencedLock>;
     #private;
 }
@@ -60,24 +47,4 @@ export type LockOptions = {
      */
     signal?: AbortSignal | undefined;
 };
-export type Limits = {
-    deadline: number;
-    signal: AbortSignal;
-    readsFirst: boolean;
-};
-export type Waiter = {
-    name: string;
-    lease: Lease;
-    place: LockPlace;
-    /**
-     * when the client began to wait
-     */
-    since: number;
-    /**
-     * whether the latest attempt went through a node's queue
-     */
-    wasQueued: boolean;
-};
 import { FencedLock } from './lock.js';
-import { Lease } from './lease.js';
-import { LockPlace } from './place.js';

@@ -32,7 +32,9 @@ export class RetryableWrite {
      * @param {import('./cluster.js').Cluster} cluster
      * @param {import('./operations.js').Operation} operation
      */
-    constructor(cluster: import("./cluster.js").Cluster, { key, plain }: import("./operations.js").Operation);
+    constructor(cluster: import("./cluster.js").Cluster, { key, plain }: import("./operations.js").Operation, { waits }?: {
+        waits?: boolean | undefined;
+    });
     /**
      * The client's running calls to this key. Their receipts must be kept.
      * @type {ReadonlyMap<{ write?: RetryableWrite }, unknown> | undefined}
