@@ -68,8 +68,8 @@ public record KvorumProperties(
      * @param saveMode Which attributes are checked for changes. With on-get-attribute or always, objects that are
      *     modified in place are saved too.
      * @param events Settings for session created, deleted and expired events.
-     * @param secret Random secrets of at least 32 characters. The first encrypts session ids and attributes, and any of
-     *     them can decrypt. If the first is "none", sessions are decrypted but no longer encrypted.
+     * @param secret Random secrets of at least 32 characters, without which sessions do not start. The first encrypts
+     *     session ids and attributes, and any of them can decrypt. If the first is "none", sessions are not encrypted.
      */
     public record Session(
             Boolean enabled,

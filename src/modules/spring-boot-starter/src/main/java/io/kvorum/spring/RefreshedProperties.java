@@ -18,6 +18,7 @@ import org.springframework.boot.context.properties.source.IterableConfigurationP
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
+import org.springframework.util.Assert;
 
 /**
  * Follows a refresh by Spring Cloud, whatever its source. A new session secret is applied, because a server that misses a step of a
@@ -76,15 +77,12 @@ final class RefreshedProperties implements ApplicationListener<EnvironmentChange
             if (next.equals(secrets)) {
                 return;
             }
+            Assert.notEmpty(next, "The refresh removed " + SECRET + ". Restore it, or set it to \"none\"");
             for (String bean : repositories) {
                 context.getBean(bean, ConfigurableSessionRepository.class).setSecrets(next);
             }
             secrets = next;
-            if (next.isEmpty()) {
-                LOG.warn("The refresh removed {}, so sessions are now stored unencrypted", SECRET);
-            } else {
-                LOG.info("Applied the new {}", SECRET);
-            }
+            LOG.info("Applied the new {}", SECRET);
         } catch (IllegalArgumentException | BindException e) {
             LOG.error("Sessions keep their previous secrets. {}", e.getMessage());
         }

@@ -13,7 +13,7 @@ import org.springframework.util.StringUtils;
 
 /** What sessions in Kvorum need of an application. It uses no class of Spring Session, which may be what is missing. */
 final class SessionRequirements extends SpringBootCondition {
-    /** For WebFlux this is a condition and no failure, because an application that lacks these things did start with 0.3.0. */
+    /** For WebFlux this is a condition and no failure, because WebFlux then keeps its sessions in memory. */
     @Override
     public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
         Optional<String> remedy = unmet(context.getEnvironment(), context.getClassLoader());

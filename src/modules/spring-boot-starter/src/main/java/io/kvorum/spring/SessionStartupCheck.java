@@ -11,7 +11,10 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.util.ClassUtils;
 
-/** Says at the start when sessions are not where the application expects them. It names classes as text, because they may be missing. */
+/**
+ * Stops the start if sessions have no secret, and reports when they are not where the application expects them. It names classes as
+ * text, because they may be missing.
+ */
 final class SessionStartupCheck implements SmartInitializingSingleton {
     private static final Logger LOG = LoggerFactory.getLogger(SessionStartupCheck.class);
 
@@ -25,7 +28,7 @@ final class SessionStartupCheck implements SmartInitializingSingleton {
     public void afterSingletonsInstantiated() {
         if (!beans(context, "io.kvorum.spring.session.ConfigurableSessionRepository")
                 .isEmpty()) {
-            warnOfUnencryptedSessions();
+            requireSecrets();
             for (String bean : beans(
                     context,
                     "org.springframework.security.core.session.SessionRegistryImpl",
@@ -47,7 +50,7 @@ final class SessionStartupCheck implements SmartInitializingSingleton {
                             + reason());
         }
         if (enabled != null) {
-            // No failure, because such an application did start with 0.3.0.
+            // No failure, because the application still has its sessions elsewhere.
             LOG.error("kvorum.session.enabled is true, but sessions will not be stored in Kvorum because {}", reason());
         } else if (hasSessionProperties() || isWebFluxWithoutStore()) {
             LOG.warn(
@@ -57,15 +60,16 @@ final class SessionStartupCheck implements SmartInitializingSingleton {
         }
     }
 
-    private void warnOfUnencryptedSessions() {
-        for (ConfigurableSessionRepository repository :
-                context.getBeansOfType(ConfigurableSessionRepository.class).values()) {
-            if (!repository.isEncrypting()) {
-                LOG.warn("Sessions are stored unencrypted, so anyone who can read them in Kvorum or in a backup can"
-                        + " hijack them. Generate a secret with \"openssl rand -base64 32\" and put it in"
-                        + " kvorum.session.secret, or pass it to setSecrets() on a custom repository. To avoid"
-                        + " downtime, first set the value to \"none,<secret>\" on all servers, then to \"<secret>\"");
-            }
+    /** Asks the repositories instead of the property, because a customizer or the application's own bean may set the secrets. */
+    private void requireSecrets() {
+        if (!context.getBeansOfType(ConfigurableSessionRepository.class).values().stream()
+                .allMatch(ConfigurableSessionRepository::hasSecrets)) {
+            throw new IllegalStateException("Sessions need kvorum.session.secret, or anyone who can read them in"
+                    + " Kvorum or in a backup can take over every login. Generate a secret with"
+                    + " \"openssl rand -base64 32\", and set it on all servers. For a repository that you declare"
+                    + " yourself, call setSecrets(). If other servers already run without a secret, first deploy"
+                    + " \"none,<secret>\" to all of them, then \"<secret>\". To store sessions unencrypted, set the"
+                    + " value \"none\". If you do not want to use Kvorum for sessions, set kvorum.session.enabled=false");
         }
     }
 

@@ -78,6 +78,7 @@ class IgnoredSettingsIT {
     @CsvSource({
         "kvorum.session.enabled=false, kvorum.session.secret has no effect because kvorum.session.enabled is false",
         "kvorum.session.events.max-memory=1GB, max-memory has no effect because session events are off",
+        "kvorum.cache.transaction-aware=true, transaction-aware has no effect because caches always follow",
         "kvorum.config.refresh=false, kvorum.config.refresh has no effect",
         "spring.cache.redis.time-to-live=1s, spring.cache.redis has no effect"
     })
@@ -192,6 +193,8 @@ class IgnoredSettingsIT {
 
             refresh(context, "kvorum.session.secret=" + NEW + "," + OLD);
             refresh(context, "kvorum.session.secret=short");
+            refresh(context, "kvorum.session.secret=");
+            assertThat(sessions.isEncrypting()).isTrue();
             assertThat(server(NEW).findById(logIn(sessions))).isNotNull();
         });
 

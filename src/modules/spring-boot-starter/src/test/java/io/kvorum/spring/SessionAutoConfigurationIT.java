@@ -10,6 +10,8 @@ import io.kvorum.spring.session.ReactiveKvorumSessionRepository;
 import io.kvorum.spring.session.TextSerializer;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -42,17 +44,20 @@ class SessionAutoConfigurationIT {
             KvorumSessionAutoConfiguration.class,
             KvorumReactiveSessionAutoConfiguration.class,
             KvorumSessionSupportAutoConfiguration.class);
+    private static final String UNENCRYPTED = "kvorum.session.secret=none";
+    private static final String NO_SECRET = "kvorum.session.secret=";
+    private static final String SECRET = "s".repeat(32);
     private static KvorumNode node;
     private static Kvorum kv;
 
     private final WebApplicationContextRunner servlet = new WebApplicationContextRunner()
             .withConfiguration(SESSIONS)
             .withInitializer(context -> context.getBeanFactory().registerSingleton("kvorum", kv))
-            .withPropertyValues("spring.application.name=shop", "kvorum.session.enabled=true");
+            .withPropertyValues("spring.application.name=shop", "kvorum.session.enabled=true", UNENCRYPTED);
     private final ReactiveWebApplicationContextRunner webFlux = new ReactiveWebApplicationContextRunner()
             .withConfiguration(SESSIONS)
             .withInitializer(context -> context.getBeanFactory().registerSingleton("kvorum", kv))
-            .withPropertyValues("spring.application.name=gateway", "kvorum.session.enabled=true");
+            .withPropertyValues("spring.application.name=gateway", "kvorum.session.enabled=true", UNENCRYPTED);
 
     @BeforeAll
     static void start() {
@@ -177,13 +182,43 @@ class SessionAutoConfigurationIT {
     }
 
     @Test
-    void start_warns_unless_a_secret_encrypts_the_sessions(CapturedOutput log) {
-        String secret = "s".repeat(32);
-        webFlux.withPropertyValues("kvorum.session.secret=" + secret + ",none").run(context -> assertThat(
-                        context.getBean(KvorumProperties.class).toString())
-                .doesNotContain(secret));
-        assertThat(log).doesNotContain("unencrypted");
+    void sessions_do_not_start_without_a_secret() {
+        Stream.of(
+                        servlet.withPropertyValues(NO_SECRET),
+                        webFlux.withPropertyValues(NO_SECRET),
+                        servlet.withBean(
+                                KvorumSessionRepository.class,
+                                () -> new KvorumSessionRepository(kv, "own", List.of(), null)))
+                .forEach(application -> application.run(context -> assertThat(context.getStartupFailure())
+                        .hasMessageContainingAll("kvorum.session.secret", "\"none,<secret>\"", "setSecrets()")));
+    }
 
-        servlet.run(context -> assertThat(log).containsOnlyOnce("unencrypted").contains("kvorum.session.secret"));
+    static class SecretFromVault {
+        @Bean
+        SessionRepositoryCustomizer<KvorumSessionRepository> secret() {
+            return sessions -> sessions.setSecrets(List.of(SECRET));
+        }
+    }
+
+    @Test
+    void secret_comes_from_the_property_or_a_customizer_and_is_not_printed() {
+        webFlux.withPropertyValues("kvorum.session.secret=" + SECRET + ",none").run(context -> assertThat(
+                        context.getBean(KvorumProperties.class).toString())
+                .doesNotContain(SECRET));
+        servlet.withPropertyValues(NO_SECRET)
+                .withUserConfiguration(SecretFromVault.class)
+                .run(context -> assertThat(context.getBean(KvorumSessionRepository.class).isEncrypting())
+                        .isTrue());
+    }
+
+    @Test
+    void application_whose_sessions_are_elsewhere_needs_no_secret() {
+        WebApplicationContextRunner unset = servlet.withPropertyValues(NO_SECRET, "kvorum.session.enabled=");
+        Stream.of(
+                        unset,
+                        unset.withPropertyValues("kvorum.session.enabled=false"),
+                        unset.withClassLoader(new FilteredClassLoader("org.springframework.session")))
+                .forEach(application ->
+                        application.run(context -> assertThat(context).doesNotHaveBean(KvorumSessionRepository.class)));
     }
 }

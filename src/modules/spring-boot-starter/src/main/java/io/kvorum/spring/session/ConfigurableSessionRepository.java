@@ -39,6 +39,12 @@ public interface ConfigurableSessionRepository {
      */
     void setSecrets(List<String> secrets);
 
+    /**
+     * Returns whether {@link #setSecrets} was given a secret or {@code none}. Otherwise the starter does not let the
+     * application start.
+     */
+    boolean hasSecrets();
+
     /** Returns whether the sessions that this repository writes are encrypted. */
     boolean isEncrypting();
 

@@ -60,6 +60,11 @@ public final class KvorumSessionRepository
     }
 
     @Override
+    public boolean hasSecrets() {
+        return store.hasSecrets();
+    }
+
+    @Override
     public boolean isEncrypting() {
         return store.isEncrypting();
     }

@@ -55,6 +55,11 @@ public final class ReactiveKvorumSessionRepository
     }
 
     @Override
+    public boolean hasSecrets() {
+        return store.hasSecrets();
+    }
+
+    @Override
     public boolean isEncrypting() {
         return store.isEncrypting();
     }

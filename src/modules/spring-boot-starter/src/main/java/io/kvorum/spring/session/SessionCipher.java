@@ -40,6 +40,7 @@ final class SessionCipher {
     record Plaintext(byte[] bytes, boolean isCurrent) {}
 
     private final List<SecretKeySpec> secrets = new ArrayList<>();
+    private final boolean hasSecrets;
     private final boolean encrypts;
     private final SecureRandom random = new SecureRandom();
 
@@ -51,7 +52,8 @@ final class SessionCipher {
                 secrets.add(parse(text, i + 1, texts.size()));
             }
         }
-        this.encrypts = !texts.isEmpty() && !texts.get(0).strip().equals(NONE);
+        this.hasSecrets = !texts.isEmpty();
+        this.encrypts = hasSecrets && !texts.get(0).strip().equals(NONE);
     }
 
     private static SecretKeySpec parse(String text, int position, int count) {
@@ -63,6 +65,11 @@ final class SessionCipher {
                 which + "must be at least " + MIN_SECRET_LENGTH
                         + " characters long. Generate a secret with \"openssl rand -base64 32\"");
         return new SecretKeySpec(text.getBytes(UTF_8), HMAC);
+    }
+
+    /** Also true for {@code none} alone, which is the choice not to encrypt. */
+    boolean hasSecrets() {
+        return hasSecrets;
     }
 
     boolean encrypts() {

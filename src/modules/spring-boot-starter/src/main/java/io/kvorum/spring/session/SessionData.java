@@ -16,7 +16,7 @@ import java.util.Optional;
  * The value of a session's key. Attributes stay serialized, so a request carries along those whose classes it does not know.
  *
  * @param timeout negative for a session that never ends
- * @param trailer follows the attributes. The starter 0.3.0 ignores it when it reads, and drops it when it writes
+ * @param trailer follows the attributes. A stored session may lack it
  */
 record SessionData(
         Instant created,

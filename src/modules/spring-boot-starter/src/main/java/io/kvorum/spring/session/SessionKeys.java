@@ -44,6 +44,10 @@ final class SessionKeys {
         cipher = new SessionCipher(secrets);
     }
 
+    boolean hasSecrets() {
+        return cipher.hasSecrets();
+    }
+
     boolean encrypts() {
         return cipher.encrypts();
     }

@@ -80,6 +80,10 @@ final class SessionStore {
         keys.setSecrets(secrets);
     }
 
+    boolean hasSecrets() {
+        return keys.hasSecrets();
+    }
+
     boolean isEncrypting() {
         return keys.encrypts();
     }

@@ -88,7 +88,7 @@ class SessionEncryptionIT {
                 server(NEW, OLD),
                 server(NEW),
                 server("none", NEW),
-                server());
+                server("none"));
         String id = logIn(steps.get(0)).getId();
 
         for (int step = 1; step < steps.size(); step++) {
