@@ -37,14 +37,8 @@ final class IgnoredSettings implements SmartInitializingSingleton {
             "ssl",
             "retry-writes",
             "discover");
-    private static final List<String> OF_CACHES = under(
-            "kvorum.cache",
-            "namespace",
-            "time-to-live",
-            "caches",
-            "cache-null-values",
-            "transaction-aware",
-            "allowed-classes");
+    private static final List<String> OF_CACHES =
+            under("kvorum.cache", "namespace", "time-to-live", "caches", "cache-null-values", "allowed-classes");
     private static final List<String> OF_REPOSITORY =
             under("kvorum.session", "namespace", "secret", "allowed-classes", "save-mode");
     private static final List<String> OF_SESSIONS = Stream.concat(
@@ -128,6 +122,10 @@ final class IgnoredSettings implements SmartInitializingSingleton {
                         OF_CACHES,
                         () -> !isEnabled,
                         "Kvorum's caches are off. To use them, set kvorum.cache.enabled=true"),
+                new Rule(
+                        List.of("kvorum.cache.transaction-aware"),
+                        () -> true,
+                        "caches always follow the current transaction. Remove the property"),
                 new Rule(List.of("kvorum.cache"), () -> isEnabled && isOff, "spring.cache.type is none"),
                 new Rule(
                         OF_CACHES,

@@ -15,7 +15,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     application evicts them.
  * @param caches Settings of individual caches, by name.
  * @param cacheNullValues Whether to cache null values. If false, caching null is an error.
- * @param transactionAware Whether to defer puts and evictions until the current transaction commits.
+ * @param transactionAware Has no effect, because caches always follow the current transaction.
  * @param allowedClasses Classes outside the application's packages that may be cached: com.shop.Price, com.shop.* for a
  *     package, or com.shop.** to include its subpackages.
  */

@@ -64,12 +64,13 @@ final class SessionStartupCheck implements SmartInitializingSingleton {
     private void requireSecrets() {
         if (!context.getBeansOfType(ConfigurableSessionRepository.class).values().stream()
                 .allMatch(ConfigurableSessionRepository::hasSecrets)) {
-            throw new IllegalStateException("Sessions need kvorum.session.secret, or anyone who can read them in"
-                    + " Kvorum or in a backup can take over every login. Generate a secret with"
-                    + " \"openssl rand -base64 32\", and set it on all servers. For a repository that you declare"
-                    + " yourself, call setSecrets(). If other servers already run without a secret, first deploy"
-                    + " \"none,<secret>\" to all of them, then \"<secret>\". To store sessions unencrypted, set the"
-                    + " value \"none\". If you do not want to use Kvorum for sessions, set kvorum.session.enabled=false");
+            throw new IllegalStateException(
+                    "Sessions need kvorum.session.secret, or anyone who can read them in"
+                            + " Kvorum or in a backup can take over every login. Generate a secret with"
+                            + " \"openssl rand -base64 32\", and set it on all servers. For a repository that you declare"
+                            + " yourself, call setSecrets(). If other servers already run without a secret, first deploy"
+                            + " \"none,<secret>\" to all of them, then \"<secret>\". To store sessions unencrypted, set the"
+                            + " value \"none\". If you do not want to use Kvorum for sessions, set kvorum.session.enabled=false");
         }
     }
 

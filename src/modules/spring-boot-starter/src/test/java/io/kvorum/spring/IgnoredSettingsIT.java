@@ -105,7 +105,7 @@ class IgnoredSettingsIT {
                                 () -> () -> List.of("127.0.0.1:" + SharedNode.NODE.port()))
                         .withBean(CacheSerializer.class, () -> SERIALIZER)
                         .withBean(KvorumCacheManager.class, () -> new KvorumCacheManager(KV, NAMESPACE, SERIALIZER))
-                        .withBean("kvorumSessionRepository", KvorumSessionRepository.class, () -> server()),
+                        .withBean("kvorumSessionRepository", KvorumSessionRepository.class, () -> server(OLD)),
                 log,
                 "kvorum.endpoints has no effect because a KvorumConnectionDetails bean",
                 "kvorum.cache.allowed-classes has no effect because a CacheSerializer bean",

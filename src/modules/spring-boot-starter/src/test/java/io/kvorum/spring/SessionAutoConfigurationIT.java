@@ -207,7 +207,8 @@ class SessionAutoConfigurationIT {
                 .doesNotContain(SECRET));
         servlet.withPropertyValues(NO_SECRET)
                 .withUserConfiguration(SecretFromVault.class)
-                .run(context -> assertThat(context.getBean(KvorumSessionRepository.class).isEncrypting())
+                .run(context -> assertThat(
+                                context.getBean(KvorumSessionRepository.class).isEncrypting())
                         .isTrue());
     }
 

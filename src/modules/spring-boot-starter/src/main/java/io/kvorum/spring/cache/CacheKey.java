@@ -6,15 +6,14 @@ package io.kvorum.spring.cache;
  *
  * @param types the classes of the key and its parts
  * @param fields the {@link KeyFields} of the parts whose {@code toString} may omit something
- * @param hasContainer whether the key is or contains an argument list, collection, map, array or {@code Optional}
  */
-record CacheKey(String text, String types, String fields, boolean hasContainer) {
+record CacheKey(String text, String types, String fields) {
     CacheKey withText(String other) {
-        return new CacheKey(other, types, fields, hasContainer);
+        return new CacheKey(other, types, fields);
     }
 
     /** What all keys of one slot have in common. Their writes replace each other, so they are ordered together. */
     CacheKey withoutFields() {
-        return new CacheKey(text, types, "", hasContainer);
+        return new CacheKey(text, types, "");
     }
 }

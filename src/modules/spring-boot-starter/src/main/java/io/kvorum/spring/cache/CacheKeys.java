@@ -72,7 +72,7 @@ final class CacheKeys {
 
     private CacheKey describe(Object key) {
         if (key == null) {
-            return new CacheKey("%null", "null", "", false);
+            return new CacheKey("%null", "null", "");
         } else if (key instanceof SimpleKey) {
             return container(key, "arguments", elements(new DirectFieldAccessor(key).getPropertyValue("params")));
         } else if (key instanceof Set<?> set) {
@@ -89,16 +89,16 @@ final class CacheKeys {
         } else if (key.getClass().isArray()) {
             return container(key, key instanceof Object[] ? "array" : className(key), elements(key));
         } else if (SerializableUnpaged.replaces(key)) {
-            return join("unpaged", List.of(describe(SerializableUnpaged.sortOf(key))), true);
+            return join("unpaged", List.of(describe(SerializableUnpaged.sortOf(key))));
         } else if (key instanceof Record) {
             DirectFieldAccessor fields = new DirectFieldAccessor(key);
             List<CacheKey> parts = Stream.of(key.getClass().getRecordComponents())
                     .map(component -> describe(fields.getPropertyValue(component.getName())))
                     .toList();
-            CacheKey joined = join("record", parts, parts.stream().anyMatch(CacheKey::hasContainer));
+            CacheKey joined = join("record", parts);
             return joined.withText(key.getClass().getName() + joined.text());
         }
-        return new CacheKey(text(key), type(key), fieldsOf.apply(key), false);
+        return new CacheKey(text(key), type(key), fieldsOf.apply(key));
     }
 
     /** The class and text of a value that is not taken apart. It contains no bracket or comma. */
@@ -121,10 +121,10 @@ final class CacheKeys {
     }
 
     private CacheKey container(Object key, String kind, Stream<CacheKey> parts) {
-        CacheKey joined = join(kind, parts.toList(), true);
+        CacheKey joined = join(kind, parts.toList());
         return comparesOnlyElements(key.getClass())
                 ? joined
-                : new CacheKey(joined.text(), joined.types(), joined.fields() + fieldsOf.apply(key), true);
+                : new CacheKey(joined.text(), joined.types(), joined.fields() + fieldsOf.apply(key));
     }
 
     /** An application's own collection may also compare a field, such as its owner. */
@@ -136,12 +136,11 @@ final class CacheKeys {
         return comparing != Object.class && KeyFields.isOfJdk(comparing);
     }
 
-    private static CacheKey join(String kind, List<CacheKey> parts, boolean hasContainer) {
+    private static CacheKey join(String kind, List<CacheKey> parts) {
         return new CacheKey(
                 bracket(parts.stream().map(CacheKey::text)),
                 kind + bracket(parts.stream().map(CacheKey::types)),
-                parts.stream().map(CacheKey::fields).collect(Collectors.joining()),
-                hasContainer);
+                parts.stream().map(CacheKey::fields).collect(Collectors.joining()));
     }
 
     /** For the JDK classes whose {@code toString} loses something, the result also has what was lost. */

@@ -7,11 +7,11 @@ import java.util.Optional;
 /**
  * Where the entry of a cache key is stored, and how it is recognized.
  *
- * <p>The primary slot is named by the key's text. Parameters of the entry's content type say which key it belongs to, and the starter
- * 0.4.0 ignores them. While a key of other types occupies the primary slot, a key uses an overflow slot.
+ * <p>The primary slot is named by the key's text. Parameters of the entry's content type say which key it belongs to. While a key of other
+ * types occupies the primary slot, a key uses an overflow slot.
  *
  * <p>An overflow entry is valid only together with one version of the primary entry. Deleting or replacing the primary entry therefore
- * evicts every key with that text, also when a 0.4.0 server does it.
+ * evicts every key with that text.
  *
  * @param primaryEtag null for the primary slot itself
  */
@@ -45,18 +45,8 @@ record CacheSlot(CacheKey key, String primaryEtag) {
 
     /** Empty unless the entry belongs to the key. */
     Optional<byte[]> unwrap(Optional<Entry> found) {
-        return found.filter(entry -> matches(contentType(entry)))
+        return found.filter(entry -> contentType(entry).endsWith(owner() + fields()))
                 .map(entry -> entry.value().bytes());
-    }
-
-    private boolean matches(String contentType) {
-        if (!contentType.contains(TYPES)) {
-            // 0.4.0 wrote the entry, and it confused argument lists, all kinds of collections, and objects that print
-            // alike.
-            return !isOverflow() && !key.hasContainer() && key.fields().isEmpty();
-        }
-        // 0.5.0 put hash codes between the two, and digested only some fields. Such entries are misses.
-        return contentType.endsWith(owner() + fields());
     }
 
     private String owner() {

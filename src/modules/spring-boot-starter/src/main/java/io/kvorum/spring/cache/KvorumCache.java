@@ -19,7 +19,7 @@ import org.springframework.util.ClassUtils;
 import reactor.core.scheduler.Schedulers;
 
 /** One cache of a {@link KvorumCacheManager}. A stored value is one byte that tells null from an object, then the serialized object. */
-final class KvorumCache extends AbstractValueAdaptingCache {
+class KvorumCache extends AbstractValueAdaptingCache {
     private static final byte NULL = 0;
     private static final byte OBJECT = 1;
     private static final boolean HAS_REACTOR =
@@ -64,15 +64,23 @@ final class KvorumCache extends AbstractValueAdaptingCache {
 
     @Override
     protected Object lookup(Object key) {
-        return hitOrNull(usable(key, CacheKeys::of).flatMap(store::read));
+        return hitOrNull(usable(key, CacheKeys::of).flatMap(this::read));
     }
 
     @Override
     public CompletableFuture<ValueWrapper> retrieve(Object key) {
         return usable(key, CacheKeys::of)
-                .map(store::readAsync)
+                .map(this::readAsync)
                 .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()))
                 .thenApply(bytes -> toValueWrapper(hitOrNull(bytes)));
+    }
+
+    Optional<byte[]> read(CacheKey key) {
+        return store.read(key);
+    }
+
+    CompletableFuture<Optional<byte[]>> readAsync(CacheKey key) {
+        return store.readAsync(key);
     }
 
     /** Empty for a key under which nothing can be stored. */
@@ -192,13 +200,13 @@ final class KvorumCache extends AbstractValueAdaptingCache {
 
     @Override
     public void put(Object key, Object value) {
-        usableOrWarn(key)
-                .ifPresentOrElse(
-                        cacheKey -> {
-                            forgetLoads(cacheKey.withoutFields());
-                            finish(write(cacheKey, encodeOrWarn(value)));
-                        },
-                        () -> evict(key));
+        usableOrWarn(key).ifPresentOrElse(cacheKey -> replace(cacheKey, encodeOrWarn(value)), () -> evict(key));
+    }
+
+    /** Stores the bytes, or evicts the entry if there are none. */
+    void replace(CacheKey key, Optional<byte[]> bytes) {
+        forgetLoads(key.withoutFields());
+        finish(write(key, bytes));
     }
 
     /** Equal keys may differ in their fields. There are no more loads than callers, so the search is short. */
@@ -219,8 +227,8 @@ final class KvorumCache extends AbstractValueAdaptingCache {
     @Override
     public void evict(Object key) {
         usable(key, CacheKeys::withoutFields).ifPresent(cacheKey -> {
-            forgetLoads(cacheKey);
-            finish(store.write(cacheKey, Optional.empty()).thenRun(removals::increment));
+            replace(cacheKey, Optional.empty());
+            removals.increment();
         });
     }
 
@@ -242,7 +250,7 @@ final class KvorumCache extends AbstractValueAdaptingCache {
         }
     }
 
-    private Optional<byte[]> encodeOrWarn(Object value) {
+    Optional<byte[]> encodeOrWarn(Object value) {
         // Outside the try block: with cache-null-values=false, the application has asked for this exception.
         Object storeValue = toStoreValue(value);
         try {

@@ -90,7 +90,6 @@ public final class KvorumCacheAutoConfiguration {
                             own.timeToLive(),
                             ttl -> manager.setTimeToLive(name, ttl)));
             manager.setAllowNullValues(cache.cacheNullValues());
-            manager.setTransactionAware(cache.transactionAware());
             customize(manager, context);
             cache.caches().keySet().forEach(manager::getCache);
             Binder.get(context.getEnvironment())

@@ -11,7 +11,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.cache.Cache;
@@ -33,17 +32,17 @@ import org.springframework.util.ClassUtils;
  */
 public final class KvorumCacheManager implements CacheManager {
     private static final Logger LOG = LoggerFactory.getLogger(KvorumCacheManager.class);
+    private static final boolean HAS_TRANSACTIONS = ClassUtils.isPresent(
+            "org.springframework.transaction.TransactionManager", KvorumCacheManager.class.getClassLoader());
 
     private final Kvorum kv;
     private final String namespace;
     private final CacheSerializer serializer;
-    private final Map<String, Cache> decorated = new ConcurrentHashMap<>();
-    private final List<KvorumCache> caches = new ArrayList<>();
+    private final Map<String, KvorumCache> caches = new ConcurrentHashMap<>();
     private final List<Consumer<KvorumCache>> listeners = new ArrayList<>();
     private final Map<String, Duration> ttls = new HashMap<>();
     private Duration defaultTtl = Duration.ofHours(1);
     private boolean allowNullValues = true;
-    private boolean transactionAware;
 
     /**
      * Creates a cache manager. Applications with the same namespace share their caches. The caller remains responsible
@@ -67,7 +66,7 @@ public final class KvorumCacheManager implements CacheManager {
 
     /** Like {@link #setTimeToLive(Duration)}, for one cache. */
     public synchronized void setTimeToLive(String cacheName, Duration ttl) {
-        Assert.state(!decorated.containsKey(cacheName), "Set the time to live before the cache is used");
+        Assert.state(!caches.containsKey(cacheName), "Set the time to live before the cache is used");
         ttls.put(cacheName, checked(ttl));
     }
 
@@ -77,19 +76,13 @@ public final class KvorumCacheManager implements CacheManager {
         allowNullValues = allow;
     }
 
-    /** Sets whether puts and evictions are deferred until the current transaction commits; false by default. */
-    public synchronized void setTransactionAware(boolean aware) {
-        requireUnused();
-        Assert.state(
-                !aware
-                        || Stream.of(
-                                        "org.springframework.cache.transaction.TransactionAwareCacheDecorator",
-                                        "org.springframework.transaction.TransactionManager")
-                                .allMatch(name ->
-                                        ClassUtils.isPresent(name, getClass().getClassLoader())),
-                "Transaction-aware caches need the dependencies spring-boot-starter-cache and spring-tx");
-        transactionAware = aware;
-    }
+    /**
+     * Has no effect.
+     *
+     * @deprecated caches always follow the current transaction
+     */
+    @Deprecated
+    public void setTransactionAware(boolean aware) {}
 
     private void requireUnused() {
         Assert.state(caches.isEmpty(), "Configure the cache manager before any cache is used");
@@ -104,22 +97,23 @@ public final class KvorumCacheManager implements CacheManager {
 
     @Override
     public Cache getCache(String name) {
-        Cache cache = decorated.get(name);
+        Cache cache = caches.get(name);
         return cache != null ? cache : create(name);
     }
 
     private synchronized Cache create(String name) {
-        if (!decorated.containsKey(name)) {
+        if (!caches.containsKey(name)) {
             warnOfSimilarNames(name);
             CacheLog log = new CacheLog(name);
             CacheStore store =
                     new CacheStore(kv, CacheKeys.prefix(namespace, name), ttls.getOrDefault(name, defaultTtl), log);
-            KvorumCache cache = new KvorumCache(name, store, serializer, allowNullValues, log);
-            caches.add(cache);
-            decorated.put(name, transactionAware ? TransactionAwareCache.decorate(cache) : cache);
+            KvorumCache cache = HAS_TRANSACTIONS
+                    ? TransactionAwareCache.create(name, store, serializer, allowNullValues, log)
+                    : new KvorumCache(name, store, serializer, allowNullValues, log);
+            caches.put(name, cache);
             listeners.forEach(listener -> listener.accept(cache));
         }
-        return decorated.get(name);
+        return caches.get(name);
     }
 
     /** Spring Boot lowercases the name of a cache in an environment variable, and drops special characters from one in a property. */
@@ -142,12 +136,12 @@ public final class KvorumCacheManager implements CacheManager {
 
     @Override
     public Collection<String> getCacheNames() {
-        return Set.copyOf(decorated.keySet());
+        return Set.copyOf(caches.keySet());
     }
 
     /** Also for the caches that are created later. */
     synchronized void forEachCache(Consumer<KvorumCache> listener) {
         listeners.add(listener);
-        caches.forEach(listener);
+        caches.values().forEach(listener);
     }
 }

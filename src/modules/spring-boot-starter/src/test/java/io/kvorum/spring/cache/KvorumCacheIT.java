@@ -64,9 +64,6 @@ import org.springframework.data.domain.PageImpl;
 import org.springframework.data.domain.PageRequest;
 import org.springframework.data.domain.Pageable;
 import org.springframework.data.domain.Sort;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionSynchronizationUtils;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -319,21 +316,6 @@ class KvorumCacheIT {
         }
     }
 
-    @Test
-    void transaction_aware_cache_writes_at_the_commit() {
-        application.withPropertyValues("kvorum.cache.transaction-aware=true").run(context -> {
-            TransactionSynchronizationManager.initSynchronization();
-            try {
-                context.getBean(CacheManager.class).getCache("prices").put(1, "tea");
-                assertThat(cache.get(1)).isNull();
-                TransactionSynchronizationUtils.triggerAfterCommit();
-                assertThat(cache.get(1, String.class)).isEqualTo("tea");
-            } finally {
-                TransactionSynchronizationManager.clearSynchronization();
-            }
-        });
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"kvorum.cache.enabled=", "spring.cache.type=none"})
     void application_keeps_its_cache_manager_until_it_asks_for_ours(String property) {
@@ -376,7 +358,7 @@ class KvorumCacheIT {
     }
 
     @Test
-    void eviction_by_a_released_server_reaches_every_key_with_that_text_for_good() {
+    void delete_of_the_primary_entry_reaches_every_key_with_that_text_for_good() {
         cache.put(SimpleKey.EMPTY, "all");
         assertThat(cache.putIfAbsent(List.of(), "none")).isNull();
         assertThat(cache.putIfAbsent(List.of(), "late").get()).isEqualTo("none");
@@ -477,26 +459,25 @@ class KvorumCacheIT {
     }
 
     @Test
-    void released_entries_are_hits_unless_ambiguous_and_are_written_again_the_same() throws IOException {
+    void released_entries_that_do_not_name_their_key_are_misses_and_are_written_again_the_same() throws IOException {
         JsonNode entries = ReleasedEntries.restore("spring-cache.json").get("entries");
         Cache released = new KvorumCacheManager(KV, "released", SERIALIZER).getCache("prices");
-        List<Object> plain = List.of(
+        List<Object> all = List.of(
                 "tea, green",
                 7,
                 8L,
                 new UUID(1, 2),
                 DayOfWeek.MONDAY,
                 Date.from(Instant.ofEpochMilli(1)),
-                "x".repeat(201));
-        List<Object> ambiguous =
-                List.of(SimpleKey.EMPTY, new SimpleKey(1, null), List.of(1L, 2L), Set.of("b", "a"), Map.of("a", 1));
-        List<Object> all = Stream.concat(plain.stream(), ambiguous.stream()).toList();
+                "x".repeat(201),
+                SimpleKey.EMPTY,
+                new SimpleKey(1, null),
+                List.of(1L, 2L),
+                Set.of("b", "a"),
+                Map.of("a", 1));
 
-        assertThat(plain).allMatch(key -> released.get(key).get().equals("value " + all.indexOf(key)));
-        assertThat(ambiguous).allMatch(key -> released.get(key) == null);
-        assertThat(released.get("absent").get()).isNull();
+        assertThat(all).allMatch(key -> released.get(key) == null);
 
-        released.clear();
         all.forEach(key -> released.put(key, "value " + all.indexOf(key)));
         released.put("absent", null);
         for (JsonNode entry : entries) {
@@ -537,27 +518,6 @@ class KvorumCacheIT {
         assertThat(log)
                 .containsOnlyOnce("does not implement java.io.Serializable")
                 .containsOnlyOnce("does not override toString()");
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void synchronized_load_within_a_transaction_is_stored_only_by_the_commit(boolean commits) {
-        KvorumCacheManager manager = new KvorumCacheManager(KV, namespace, SERIALIZER);
-        manager.setTransactionAware(true);
-        TransactionSynchronizationManager.initSynchronization();
-        TransactionSynchronizationManager.setActualTransactionActive(true);
-        try {
-            assertThat(manager.getCache("prices").get(1, () -> "tea")).isEqualTo("tea");
-            if (commits) {
-                TransactionSynchronizationUtils.triggerAfterCommit();
-            } else {
-                TransactionSynchronizationUtils.triggerAfterCompletion(TransactionSynchronization.STATUS_ROLLED_BACK);
-            }
-        } finally {
-            TransactionSynchronizationManager.clear();
-        }
-
-        assertThat(cache.get(1, String.class)).isEqualTo(commits ? "tea" : null);
     }
 
     @Test

@@ -11,7 +11,7 @@ import java.util.List;
  * @param sequence grows with each write
  * @param info where its event bus listens, or null until it does
  * @param revisions for each of its segments, a revision that the store has acknowledged
- * @param timeoutMillis its member timeout, or 0 for a member of 0.6.0
+ * @param timeoutMillis its member timeout, or 0 if that is not known
  * @param closing the members that it knows to be closing, which may include itself
  */
 record Heartbeat(long sequence, NodeInfo info, List<Long> revisions, long timeoutMillis, List<String> closing) {

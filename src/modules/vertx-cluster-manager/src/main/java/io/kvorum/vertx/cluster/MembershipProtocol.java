@@ -23,7 +23,7 @@ final class MembershipProtocol {
     /** Each lost attempt is another member's change. */
     private static final int MAX_ATTEMPTS = 100;
 
-    /** Also with a long timeout, so that a member of 0.6.0 with the default one does not take this member for dead. */
+    /** Also with a long timeout, because a member that has not read that timeout yet judges this member by its own. */
     private static final long MAX_HEARTBEAT_MILLIS = 2_000;
 
     private final String id;

@@ -1,6 +1,6 @@
 package io.kvorum.vertx.cluster;
 
-/** Up to 0.7.0, members wrote their documents with the application's mapper, which may have quoted the numbers. */
+/** Reads the numbers of stored documents, some of which were written by an application's mapper that quotes numbers. */
 final class StoredNumbers {
     private StoredNumbers() {}
 

@@ -1,0 +1,209 @@
+package io.kvorum.spring.cache;
+
+import static io.kvorum.spring.SharedNode.KV;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.api.Kvorum;
+import io.kvorum.spring.SharedNode;
+import java.io.File;
+import java.lang.reflect.Proxy;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.cache.Cache;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+@Tag("medium")
+class TransactionAwareCacheIT {
+    private static final CacheSerializer SERIALIZER = CacheSerializer.java(List.of(), null);
+
+    private final DataSourceTransactionManager database =
+            new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:"));
+    private final String namespace = UUID.randomUUID().toString();
+    private final Cache cache = cacheOf(KV);
+    private final Cache other = cacheOf(KV);
+
+    private Cache cacheOf(Kvorum client) {
+        return new KvorumCacheManager(client, namespace, SERIALIZER).getCache("prices");
+    }
+
+    private void transaction(boolean commits, Runnable work) {
+        transaction(TransactionDefinition.PROPAGATION_REQUIRES_NEW, commits, work);
+    }
+
+    private void transaction(int propagation, boolean commits, Runnable work) {
+        TransactionTemplate template = new TransactionTemplate(database);
+        template.setPropagationBehavior(propagation);
+        template.executeWithoutResult(status -> {
+            work.run();
+            if (!commits) {
+                status.setRollbackOnly();
+            }
+        });
+    }
+
+    /** Caches a value as another request would, outside this thread's transaction. */
+    private void putElsewhere(int key, String value) {
+        CompletableFuture.runAsync(() -> other.put(key, value)).join();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void only_the_transaction_sees_its_values_until_it_commits(boolean commits) {
+        cache.put(1, "old");
+
+        transaction(commits, () -> {
+            cache.put(1, "tea");
+            assertThat(cache.get(2, () -> "tea")).isEqualTo("tea");
+            assertThat(cache.putIfAbsent(1, "late").get()).isEqualTo("tea");
+            for (int key : List.of(1, 2)) {
+                assertThat(cache.get(key, String.class)).isEqualTo("tea");
+                assertThat(cache.retrieve(key).join()).extracting("value").isEqualTo("tea");
+                assertThat(other.get(key)).isNull();
+            }
+            assertThat(cache.putIfAbsent(3, "tea")).isNull();
+            assertThat(other.get(3, String.class)).isEqualTo("tea");
+            cache.retrieve(4, () -> CompletableFuture.completedFuture("tea")).join();
+        });
+
+        assertThat(List.of(1, 2, 3))
+                .allSatisfy(key -> assertThat(other.get(key, String.class)).isEqualTo(commits ? "tea" : null));
+        assertThat(other.get(4)).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void old_value_that_others_cache_again_is_bypassed_and_then_evicted(boolean clears) {
+        cache.put(1, "old");
+
+        transaction(true, () -> {
+            if (clears) {
+                cache.clear();
+            } else {
+                cache.evict(1);
+            }
+            assertThat(other.get(1)).isNull();
+            putElsewhere(1, "old");
+            assertThat(cache.get(1)).isNull();
+            cache.put(2, "tea");
+        });
+
+        assertThat(other.get(1)).isNull();
+        assertThat(other.get(2, String.class)).isEqualTo("tea");
+    }
+
+    @Test
+    void inner_transaction_and_savepoint_have_their_own_outcome() {
+        transaction(false, () -> {
+            cache.put(1, "outer");
+            transaction(true, () -> {
+                assertThat(cache.get(1)).isNull();
+                cache.put(2, "inner");
+            });
+        });
+        transaction(
+                true, () -> transaction(TransactionDefinition.PROPAGATION_NESTED, false, () -> cache.put(3, "undone")));
+
+        assertThat(other.get(1)).isNull();
+        assertThat(other.get(2, String.class)).isEqualTo("inner");
+        assertThat(other.get(3)).isNull();
+    }
+
+    @Test
+    void callback_of_the_commit_sees_the_changes_and_may_add_its_own() {
+        transaction(true, () -> {
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                    cache.put(2, other.get(1, String.class));
+                }
+            });
+            cache.put(1, "tea");
+        });
+
+        assertThat(other.get(2, String.class)).isEqualTo("tea");
+    }
+
+    @Test
+    void read_only_transaction_caches_at_once() {
+        TransactionTemplate readOnly = new TransactionTemplate(database);
+        readOnly.setReadOnly(true);
+
+        readOnly.executeWithoutResult(status -> {
+            cache.put(1, "tea");
+            assertThat(other.get(1, String.class)).isEqualTo("tea");
+        });
+    }
+
+    @Test
+    void failure_after_the_commit_neither_fails_the_transaction_nor_leaves_the_old_value() {
+        cache.put(1, "old");
+        Kvorum client = Kvorum.builder().endpoints(SharedNode.NODE.url()).build();
+
+        transaction(true, () -> {
+            try (client) {
+                cacheOf(client).put(1, "tea");
+            }
+        });
+
+        assertThat(other.get(1)).isNull();
+    }
+
+    @Test
+    void transaction_with_too_many_changes_clears_the_cache() {
+        transaction(true, () -> {
+            cache.evict(1);
+            putElsewhere(1, "old");
+            cache.put(2, "tea");
+            cache.put(3, new byte[32 << 20]);
+            assertThat(cache.get(2)).isNull();
+            putElsewhere(1, "old");
+        });
+
+        assertThat(other.get(1)).isNull();
+    }
+
+    /** Loaded by a class loader that lacks spring-tx. */
+    public static final class WithoutTransactions implements Supplier<String> {
+        @Override
+        public String get() {
+            Kvorum idle = (Kvorum) Proxy.newProxyInstance(
+                    Kvorum.class.getClassLoader(), new Class<?>[] {Kvorum.class}, (proxy, method, arguments) -> null);
+            return new KvorumCacheManager(idle, "shop", CacheSerializer.java(List.of(), null))
+                    .getCache("prices")
+                    .getName();
+        }
+    }
+
+    @Test
+    void application_needs_no_library_for_transactions() throws Exception {
+        List<URL> libraries = new ArrayList<>();
+        for (String library : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+            if (!library.contains("spring-tx")) {
+                libraries.add(Path.of(library).toUri().toURL());
+            }
+        }
+        try (URLClassLoader loader =
+                new URLClassLoader(libraries.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+            Supplier<?> application = (Supplier<?>) loader.loadClass(WithoutTransactions.class.getName())
+                    .getConstructor()
+                    .newInstance();
+
+            assertThat(application.get()).isEqualTo("prices");
+        }
+    }
+}
