@@ -7,12 +7,14 @@ import io.vertx.ext.web.Session;
 import io.vertx.ext.web.sstore.AbstractSession;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /** A session and its stored form: the timeout, then the data as Vert.x Web writes it. */
 final class KvSession extends AbstractSession {
     private static final String TYPE = "application/vnd.kvorum.session";
     private static final long LONGEST_TTL_MILLIS = TimeUnit.DAYS.toMillis(36_500);
+    private static final long LONGEST_PAUSE_MILLIS = 1000;
 
     /** A snapshot of a session. It includes the id, because a login changes that. */
     record State(String id, Value value) {}
@@ -21,6 +23,12 @@ final class KvSession extends AbstractSession {
 
     /** The last state known to be stored in the cluster; null for a new session. */
     private volatile State stored;
+
+    /** The last state whose put had an unknown outcome, or null. */
+    private volatile State unconfirmed;
+
+    /** When the TTL was last set, by the nodes' clocks and as of the read; 0 if that is not known. */
+    private volatile long extendedMillis;
 
     /** The state that needs no write, because it is stored or being stored; null if the next put must write. */
     private volatile State clean;
@@ -44,7 +52,8 @@ final class KvSession extends AbstractSession {
         if (expires == null) {
             setAccessed();
         } else {
-            setLastAccessed(expires.minus(ttl()).toEpochMilli());
+            extendedMillis = expires.minus(ttl()).toEpochMilli();
+            setLastAccessed(extendedMillis);
         }
         stored = state;
         // Serialize again, because deserializing may have reordered the data.
@@ -60,6 +69,14 @@ final class KvSession extends AbstractSession {
 
     Duration ttl() {
         return Duration.ofMillis(Math.min(timeout(), LONGEST_TTL_MILLIS));
+    }
+
+    /**
+     * Whether extending the TTL would gain less than a second, and less than 1% of the timeout. Each extension changes the ETag, so
+     * a stream of them would let no save through.
+     */
+    boolean wasJustExtended(long nowMillis) {
+        return Math.abs(nowMillis - extendedMillis) < Math.min(LONGEST_PAUSE_MILLIS, timeout() / 100);
     }
 
     /** Serializes the session. Call this only once per put, because Vert.x Web forgets a newly logged-in user after serializing it. */
@@ -82,11 +99,17 @@ final class KvSession extends AbstractSession {
 
     void markStored(State state) {
         stored = state;
+        unconfirmed = null;
     }
 
-    /** The value last known to be stored under the id; null if the id is new. */
-    Value storedUnder(String id) {
+    void markUnconfirmed(State state) {
+        unconfirmed = state;
+    }
+
+    /** Whether this copy has read or written the value found under the id. A new id has no value, which is null. */
+    boolean mayReplace(String id, Value found) {
         State known = stored;
-        return known != null && known.id().equals(id) ? known.value() : null;
+        return Objects.equals(found, known != null && known.id().equals(id) ? known.value() : null)
+                || new State(id, found).equals(unconfirmed);
     }
 }

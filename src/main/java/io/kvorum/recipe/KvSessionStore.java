@@ -1,13 +1,17 @@
 package io.kvorum.recipe;
 
+import io.kvorum.client.ConditionFailedException;
 import io.kvorum.client.GetResult;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientException;
 import io.kvorum.client.PutOptions;
+import io.kvorum.client.PutResult;
 import io.kvorum.client.SiblingView;
 import io.kvorum.client.UnknownOutcomeException;
 import io.kvorum.failure.FailureCode;
+import io.kvorum.port.Clock;
 import io.kvorum.runtime.PlainJson;
+import io.kvorum.runtime.SystemClock;
 import io.kvorum.version.Value;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -29,14 +33,14 @@ import org.slf4j.LoggerFactory;
 /**
  * A Vert.x Web session store that keeps each session in a key that expires with the session. This class is thread-safe.
  *
- * <p>Sessions use plain writes, because nodes can remember a conditionally written key long after it expires. As a
- * result, checking that no other request has changed or destroyed a session is not atomic with the write that follows.
+ * <p>A session is saved by compare-and-set, so a save undoes neither a logout nor another request's change. A cluster that keeps
+ * siblings has no conditional writes. There a logout still wins, but of two saves within a few milliseconds the later one counts.
  *
  * <ul>
  *   <li>A server waits for its own pending write of a session, even after {@code regenerateId()}.
- *   <li>A request that changes nothing only extends the TTL, and undoes neither another request's change nor a logout.
- *   <li>If two requests change a session, the second fails to save. The check is not atomic: within a few milliseconds,
- *       the later write wins.
+ *   <li>A request that changes nothing only extends the TTL, at most once a second.
+ *   <li>If two requests change a session, the second fails to save.
+ *   <li>After {@code regenerateId()}, the request stores its own copy as a new session, so a login may be sent twice.
  *   <li>If the outcome of a save stays unknown, the save fails unless a read shows that it was applied.
  *   <li>An unknown cookie delays its request by a second, in case another server is still saving. Disable this with
  *       {@code store.init(vertx, JsonObject.of("retryTimeout", 0))}.
@@ -44,6 +48,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class KvSessionStore implements SessionStore {
     private static final Logger LOG = LoggerFactory.getLogger(KvSessionStore.class);
+
+    /** Each lost attempt is another request that has extended the TTL, which changes the ETag too. */
+    private static final int MAX_ATTEMPTS = 20;
+
+    private static final Clock CLOCK = new SystemClock();
 
     private final Vertx vertx;
     private final KvClient client;
@@ -157,9 +166,13 @@ public final class KvSessionStore implements SessionStore {
         KvSession.State state = session.state();
         String key = key(state.id());
         if (!session.changeTo(state)) {
-            return afterWrites(key, () -> prolong(key, session.ttl()));
+            return afterWrites(
+                    key,
+                    () -> session.wasJustExtended(CLOCK.wallMillis())
+                            ? Future.succeededFuture()
+                            : prolong(key, session.ttl()));
         }
-        return write(key, () -> Retries.whileUnapplied(() -> store(key, session, state)))
+        return write(key, () -> Retries.whileUnapplied(() -> store(key, session, state, MAX_ATTEMPTS)))
                 .andThen(written -> {
                     if (written.failed()) {
                         session.markDirty();
@@ -171,48 +184,57 @@ public final class KvSessionStore implements SessionStore {
     private Future<Void> prolong(String key, Duration ttl) {
         return client.expire(key, ttl)
                 .<Void>mapEmpty()
-                .recover(failure -> failure instanceof KvClientException refusal
-                                && refusal.code().equals(Optional.of(FailureCode.NOT_FOUND))
-                        ? Future.succeededFuture()
-                        : Future.failedFuture(failure));
+                .recover(failure ->
+                        is(failure, FailureCode.NOT_FOUND) ? Future.succeededFuture() : Future.failedFuture(failure));
     }
 
-    private Future<Void> store(String key, KvSession session, KvSession.State state) {
-        return client.get(key)
-                .compose(read -> {
-                    Value found = newest(read);
-                    // The new value is there already when an attempt of unknown outcome was applied.
-                    if (!Objects.equals(found, session.storedUnder(state.id()))
-                            && !state.value().equals(found)) {
-                        throw new IllegalStateException("The session was not stored, because "
-                                + (found == null
-                                        ? "it has expired or been destroyed"
-                                        : "another request has changed it")
-                                + " since it was read");
-                    }
-                    return client.put(
-                                    key,
-                                    state.value(),
-                                    PutOptions.DEFAULT.ttl(session.ttl()).context(read.context()))
-                            .<Void>mapEmpty()
-                            .recover(failure -> confirm(key, state.value(), failure));
-                })
-                .map(written -> {
-                    session.markStored(state);
-                    return null;
-                });
+    private static boolean is(Throwable failure, FailureCode code) {
+        return failure instanceof KvClientException refusal && refusal.code().equals(Optional.of(code));
+    }
+
+    private Future<Void> store(String key, KvSession session, KvSession.State state, int attemptsLeft) {
+        return client.get(key).compose(read -> {
+            Value found = newest(read);
+            if (!session.mayReplace(state.id(), found)) {
+                throw new IllegalStateException("The session was not stored, because "
+                        + (found == null ? "it has expired or been destroyed" : "another request has changed it")
+                        + " since it was read");
+            }
+            return replace(read, state.value(), session.ttl())
+                    .recover(failure -> confirm(key, session, state, failure))
+                    .map(written -> {
+                        session.markStored(state);
+                        return written;
+                    })
+                    .recover(failure -> failure instanceof ConditionFailedException && attemptsLeft > 1
+                            ? store(key, session, state, attemptsLeft - 1)
+                            : Future.failedFuture(failure));
+        });
+    }
+
+    /** Replaces only what was read, unless the cluster keeps siblings. */
+    private Future<Void> replace(GetResult read, Value value, Duration ttl) {
+        PutOptions expiring = PutOptions.DEFAULT.ttl(ttl);
+        Supplier<Future<PutResult>> plainly = () -> client.put(read.key(), value, expiring.context(read.context()));
+        if (read.siblings().size() > 1) {
+            return plainly.get().mapEmpty();
+        }
+        return client.put(read.key(), value, read.found() ? expiring.ifMatch(read.etag()) : expiring.ifAbsent())
+                .recover(failure -> is(failure, FailureCode.NEEDS_LWW) ? plainly.get() : Future.failedFuture(failure))
+                .mapEmpty();
     }
 
     /**
      * Succeeds if a put of unknown outcome was applied. Only the client can repeat it safely: a second put would report success while
      * the first is still under way, and could restore the session after a logout.
      */
-    private Future<Void> confirm(String key, Value value, Throwable failure) {
+    private Future<Void> confirm(String key, KvSession session, KvSession.State state, Throwable failure) {
         if (!(failure instanceof UnknownOutcomeException)) {
             return Future.failedFuture(failure);
         }
+        session.markUnconfirmed(state);
         return client.get(key)
-                .transform(read -> read.succeeded() && value.equals(newest(read.result()))
+                .transform(read -> read.succeeded() && state.value().equals(newest(read.result()))
                         ? Future.succeededFuture()
                         : Future.failedFuture(failure));
     }

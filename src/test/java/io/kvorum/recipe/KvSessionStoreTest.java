@@ -4,16 +4,23 @@ import static io.kvorum.testing.Futures.await;
 import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.client.ConditionFailedException;
+import io.kvorum.client.DeleteOptions;
+import io.kvorum.client.DeleteResult;
+import io.kvorum.client.GetOptions;
+import io.kvorum.client.GetResult;
 import io.kvorum.client.KeyEntry;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.ListOptions;
 import io.kvorum.client.MemoryKvClient;
 import io.kvorum.client.MemoryKvClient.Fault;
 import io.kvorum.client.PutOptions;
+import io.kvorum.client.PutResult;
 import io.kvorum.client.UnknownOutcomeException;
 import io.kvorum.testing.Http;
 import io.kvorum.testing.OneNode;
 import io.kvorum.testing.TestNodes;
+import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import io.vertx.ext.auth.User;
 import io.vertx.ext.web.Router;
@@ -23,11 +30,18 @@ import io.vertx.ext.web.handler.SessionHandler;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KvSessionStoreTest {
     private static final long TIMEOUT = 600_000;
@@ -45,6 +59,8 @@ class KvSessionStoreTest {
     void begin() {
         await(store.clear());
         await(store.put(session));
+        // Ages the session, so that its next use extends it.
+        await(NODE.client().expire(entry().key(), Duration.ofMillis(TIMEOUT - 10_000)));
     }
 
     private Session read() {
@@ -85,6 +101,93 @@ class KvSessionStoreTest {
         await(store.put(slow));
         awaitFailure(store.put(slow.put("cart", 2)), IllegalStateException.class);
         assertThat(await(store.size())).isZero();
+    }
+
+    /** A store on another server, each of whose puts is preceded by the next of these calls. */
+    private static KvSessionStore overtakenBy(List<Supplier<Future<?>>> others) {
+        Deque<Supplier<Future<?>>> left = new ArrayDeque<>(others);
+        KvClient client = new KvClient() {
+            @Override
+            public Future<GetResult> get(String key, GetOptions options) {
+                return NODE.client().get(key, options);
+            }
+
+            @Override
+            public Future<PutResult> put(String key, Value value, PutOptions options) {
+                Future<?> other = left.isEmpty()
+                        ? Future.succeededFuture()
+                        : left.remove().get();
+                return other.compose(done -> NODE.client().put(key, value, options));
+            }
+
+            @Override
+            public Future<DeleteResult> delete(String key, DeleteOptions options) {
+                return NODE.client().delete(key, options);
+            }
+
+            @Override
+            public Future<Void> close() {
+                return Future.succeededFuture();
+            }
+        };
+        return KvSessionStore.create(NODE.vertx(), client, "app");
+    }
+
+    @Test
+    void a_logout_between_the_check_and_the_write_stays() {
+        String key = entry().key();
+        KvSessionStore slow = overtakenBy(List.of(() -> NODE.client().delete(key)));
+
+        assertThat(awaitFailure(slow.put(read().put("cart", 1)), IllegalStateException.class))
+                .hasMessageContaining("destroyed");
+        assertThat(read()).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void a_change_between_the_check_and_the_write_stays_and_an_equal_one_is_not_confirmed_twice(int items) {
+        String key = entry().key();
+        Value first = ((KvSession) read().put("cart", 1)).state().value();
+        KvSessionStore slow = overtakenBy(List.of(() -> NODE.client().put(key, first, PutOptions.DEFAULT)));
+
+        assertThat(awaitFailure(slow.put(read().put("cart", items)), IllegalStateException.class))
+                .hasMessageContaining("another request");
+        assertThat(read().data()).containsEntry("cart", 1);
+    }
+
+    @Test
+    void a_save_outlasts_extensions_of_the_ttl_but_not_endless_ones() {
+        String key = entry().key();
+        Supplier<Future<?>> extension = () -> NODE.client().expire(key, Duration.ofMillis(TIMEOUT));
+
+        await(overtakenBy(Collections.nCopies(3, extension)).put(read().put("cart", 1)));
+        awaitFailure(
+                overtakenBy(Collections.nCopies(20, extension)).put(read().put("cart", 2)),
+                ConditionFailedException.class);
+        assertThat(read().data()).containsEntry("cart", 1);
+    }
+
+    @Test
+    void a_session_is_extended_at_most_once_a_second_but_always_if_the_clocks_disagree() {
+        KvSession found = (KvSession) read();
+        long extended = found.lastAccessed();
+
+        assertThat(found.wasJustExtended(extended + 999)).isTrue();
+        assertThat(found.wasJustExtended(extended + 1000)).isFalse();
+        assertThat(found.wasJustExtended(extended - 1000)).isFalse();
+    }
+
+    @Test
+    void a_put_that_was_applied_after_it_had_failed_does_not_block_the_next() {
+        MemoryKvClient slow = new MemoryKvClient(() -> 1);
+        slow.plan(Fault.REQUEST_LATE);
+        KvSessionStore sessions = KvSessionStore.create(NODE.vertx(), slow, "app");
+        Session fresh = sessions.createSession(TIMEOUT).put("cart", 1);
+        awaitFailure(sessions.put(fresh), UnknownOutcomeException.class);
+        slow.deliver();
+
+        await(sessions.put(fresh.put("cart", 2)));
+        assertThat(await(sessions.get(fresh.id())).data()).containsEntry("cart", 2);
     }
 
     @Test
@@ -163,6 +266,10 @@ class KvSessionStoreTest {
             await(sessions.get(session.id()).compose(sessions::put));
             assertThat(await(client.get(key)).siblings()).hasSize(1);
             assertThat(await(sessions.get(session.id())).data()).containsEntry("cart", 2);
+
+            await(sessions.get(session.id()).compose(found -> sessions.put(found.put("cart", 3))));
+            assertThat(await(client.get(key)).siblings()).hasSize(1);
+            assertThat(await(sessions.get(session.id())).data()).containsEntry("cart", 3);
         }
     }
 }
