@@ -4,13 +4,13 @@ import io.kvorum.runtime.dns.AddressCache;
 import io.kvorum.runtime.dns.AddressCache.Target;
 import io.kvorum.runtime.dns.AddressFallback;
 import io.vertx.core.Future;
-import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.http.StreamResetException;
 import io.vertx.core.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -24,13 +24,14 @@ public final class Connector {
      */
     private static final long LEAST_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    private final HttpClient http;
+    private final Function<RequestOptions, Future<HttpClientRequest>> pool;
     private final AddressCache addresses;
     private final AddressFallback fallback;
     private final LongSupplier nanoTime;
 
-    public Connector(HttpClient http, AddressCache addresses, LongSupplier nanoTime) {
-        this.http = http;
+    public Connector(
+            Function<RequestOptions, Future<HttpClientRequest>> pool, AddressCache addresses, LongSupplier nanoTime) {
+        this.pool = pool;
         this.addresses = addresses;
         this.fallback = AddressFallback.forClient(addresses, nanoTime);
         this.nanoTime = nanoTime;
@@ -47,7 +48,7 @@ public final class Connector {
     }
 
     private Future<HttpClientRequest> dial(RequestOptions options) {
-        Future<HttpClientRequest> connected = http.request(options);
+        Future<HttpClientRequest> connected = pool.apply(options);
         if (options.getServer() instanceof SocketAddress server) {
             connected.onSuccess(request -> watchResponse(request, Target.of(options), server.host()));
         }

@@ -20,13 +20,17 @@ import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.ext.web.client.HttpResponse;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -88,6 +92,13 @@ public final class ConnectionPools {
     /** A race between threads closes one connection too many. */
     private volatile long nextReconnectNanos;
 
+    /**
+     * The connections that the next request to get them will close. Closing one sooner would race with the pool, which may be
+     * handing it to a call on another event loop.
+     */
+    private final Set<HttpConnection> troubled =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
     ConnectionPools(
             HttpTransport transport,
             Vertx vertx,
@@ -106,9 +117,9 @@ public final class ConnectionPools {
         this.names = new FreshNames(vertx);
         this.addresses = AddressCache.forClient(vertx, names, clock::nanoTime, timers);
         this.http = client(new HttpClientOptions(settings).setMaxChunkSize(CHUNK_BYTES), options.connections());
-        this.connector = new Connector(http, addresses, clock::nanoTime);
+        this.connector = new Connector(request -> untroubled(http, request), addresses, clock::nanoTime);
         this.longHttp = client(settings, MAX_LONG_REQUESTS);
-        this.longConnector = new Connector(longHttp, addresses, clock::nanoTime);
+        this.longConnector = new Connector(request -> untroubled(longHttp, request), addresses, clock::nanoTime);
         this.oldAddresses = new OldAddressCheck(vertx, addresses, this::probeAddress);
         this.probe = new HealthProbe(transport);
         this.members = new DiscoveredMembers(transport, clusterId);
@@ -122,6 +133,21 @@ public final class ConnectionPools {
                 // error.
                 .withConnectHandler(connection -> connection.exceptionHandler(reportedElsewhere -> {}))
                 .build();
+    }
+
+    /** Opens a request, and gets rid of the connection that the pool offers if that is troubled. */
+    private Future<HttpClientRequest> untroubled(HttpClient pool, RequestOptions requestOptions) {
+        return pool.request(requestOptions).compose(request -> {
+            if (!troubled.remove(request.connection())) {
+                return Future.succeededFuture(request);
+            }
+            if (options.connections() == 1) {
+                // Calls must keep their order, and asking the pool again would put this one last.
+                return Future.succeededFuture(request.putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE));
+            }
+            request.exceptionHandler(unsent -> {}).connection().close();
+            return untroubled(pool, requestOptions);
+        });
     }
 
     /** Creates the options for a request, including the client's access token. */
@@ -200,8 +226,8 @@ public final class ConnectionPools {
     }
 
     /**
-     * Closes the connection after this response if that is late, a server error or from a sick node, so that a load
-     * balancer chooses again. Only one a second is closed, because a deadline that is too short for any node would
+     * Marks the connection as troubled if this response is late, a server error or from a sick node, so that a load
+     * balancer chooses again. Only one a second is marked, because a deadline that is too short for any node would
      * otherwise cost a connection per call.
      *
      * @param isLate whether no call waits for the response any more
@@ -211,8 +237,7 @@ public final class ConnectionPools {
         boolean isSick = options.connections() > 1 && response.headers().contains(Sickness.HEADER);
         if ((isLate || isSick || response.statusCode() >= 500) && transport.nowNanos() - nextReconnectNanos >= 0) {
             nextReconnectNanos = transport.nowNanos() + RECONNECT_INTERVAL_NANOS;
-            // A download may take as long as its call allows.
-            response.request().connection().shutdown(1, TimeUnit.DAYS);
+            troubled.add(response.request().connection());
         }
     }
 

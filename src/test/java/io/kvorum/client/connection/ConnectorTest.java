@@ -45,7 +45,7 @@ class ConnectorTest {
     private Future<HttpClientRequest> request(String... addresses) {
         Names names = (name, found, failed) -> found.accept(List.of(addresses));
         cache = AddressCache.forClient(vertx, names, clock::nanoTime, new ManualScheduler(clock));
-        Connector connector = new Connector(vertx.createHttpClient(), cache, clock::nanoTime);
+        Connector connector = new Connector(vertx.createHttpClient()::request, cache, clock::nanoTime);
         return connector.request(new RequestOptions()
                 .setHost("localhost")
                 .setPort(server.actualPort())

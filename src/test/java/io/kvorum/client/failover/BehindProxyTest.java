@@ -5,12 +5,14 @@ import static io.kvorum.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.FakeHttpNode;
+import io.kvorum.client.FakeStore;
 import io.kvorum.client.GetOptions;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.OneEventLoop;
 import io.kvorum.client.VirtualClientTime;
 import io.kvorum.cluster.Sickness;
+import io.kvorum.failure.FailureCode;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -22,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -71,6 +74,48 @@ class BehindProxyTest {
 
         assertSucceeded(later);
         assertThat(connections).containsOnlyOnce(connections.get(0));
+    }
+
+    /** The pool may have handed the connection to a call on another event loop, which would fail if it were closed meanwhile. */
+    @Test
+    void a_troubled_connection_stays_open_until_the_next_call_gets_it() {
+        Promise<Void> closed = Promise.promise();
+        proxy.override(request -> {
+            request.connection().closeHandler(closed::tryComplete);
+            misbehave(Fault.SICK, request.response());
+        });
+        KvClient client = time.client(KvClientOptions.of(proxy.endpoint()));
+        await(time.complete(client.get("k")));
+        time.settle();
+        assertThat(closed.future().isComplete()).isFalse();
+
+        await(time.complete(client.get("k")));
+
+        await(closed.future());
+    }
+
+    @Test
+    void the_only_connection_is_replaced_without_reordering_the_calls() {
+        List<HttpConnection> connections = new CopyOnWriteArrayList<>();
+        proxy.override(request -> {
+            connections.add(request.connection());
+            if (connections.size() == 1) {
+                request.response()
+                        .setStatusCode(507)
+                        .end(FakeStore.problem(FailureCode.QUOTA_EXCEEDED).encode());
+            } else {
+                request.response().end(VALUE);
+            }
+        });
+        KvClient client =
+                time.client(KvClientOptions.of(proxy.endpoint()).connections(1).batching(false));
+
+        time.complete(Future.join(client.get("a"), client.get("b"), client.get("c")));
+
+        assertThat(proxy.requests())
+                .extracting(line -> line.replaceFirst("\\?.*", ""))
+                .containsExactly("GET /kv/a", "GET /kv/b", "GET /kv/c");
+        assertThat(connections.get(2)).isNotSameAs(connections.get(0));
     }
 
     private void misbehave(Fault fault, HttpServerResponse response) {
