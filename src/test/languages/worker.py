@@ -87,7 +87,7 @@ async def cancel_and_retry() -> None:
         return receipt
 
     payment = f"python-{next(retries)}"
-    first = asyncio.create_task(async_kv.once(f"payments/{payment}", charge_and_hang_up, ttl=300))
+    first = asyncio.shield(async_kv.once(f"payments/{payment}", charge_and_hang_up, ttl=300))
     await asyncio.wait([first])
     assert first.cancelled(), f"the first call ended with {first.exception()!r}"
     begun = time.monotonic()

@@ -23,8 +23,6 @@ class Ticket:
     """The place of one call of the application, which may make several requests."""
 
     is_refused = False
-    # Whether it stands for a function of once() that runs on after its caller was cancelled.
-    is_detached = False
     # What the call is waiting for: its current requests, or the turn of an update.
     requests: Sequence[Request] = ()
     turn_changed: Condition | None = None

@@ -3,6 +3,7 @@
 import asyncio
 import inspect
 import ssl
+import sys
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable
 from datetime import datetime
 from typing import Any
@@ -13,11 +14,9 @@ from ._bulk import Listing, run_batch
 from ._deadline import DEFAULT_TIMEOUT
 from ._errors import ConditionFailedError, LockHeldError
 from ._io.event_loop import AsyncioRuntime
-from ._lease import Lease
-from ._lock import AsyncFencedLock
+from ._lock import AsyncFencedLock, create_acquisition
 from ._mirror import Mirror, MirrorOptions, MirrorState, MirrorStatus
 from ._once import DEFAULT_TTL, Once
-from ._once_task import OnceTask, is_cancelling
 from ._opening import Opening, OpeningWatch
 from ._operations import UNSET, Operation, Outcome, Quorum, Unset
 from ._session import Session
@@ -424,6 +423,7 @@ class AsyncKvorum:
 
         Args:
             max_wait: When to raise LockHeldError. By default 10 seconds, or 0 with `at_least`.
+                math.inf waits for ever.
             lease: How long the lock stays valid without a renewal.
             margin: How much longer others wait for a lock that was not released.
             at_least: How long the lock stays taken even if it is released earlier.
@@ -443,13 +443,13 @@ class AsyncKvorum:
     async def _acquire(self, name: str, **options: Any) -> AsyncFencedLock:
         session = self._session()
         lost: asyncio.Future[str] = asyncio.get_running_loop().create_future()
-        lease = Lease(session, name, on_lost=lost.set_result, **options)
+        acquisition = create_acquisition(session, name, on_lost=lost.set_result, **options)
         try:
-            await lease.acquire()
+            await acquisition.run()
         except BaseException as error:
-            await lease.abandon(session, error)
+            await acquisition.abandon(session, error)
             raise
-        return AsyncFencedLock(lease, lost, session)
+        return AsyncFencedLock(acquisition.lease, lost, session)
 
     async def try_lock(
         self,
@@ -490,8 +490,9 @@ class AsyncKvorum:
         """Runs the function once per key, and gives every caller its result as it was stored.
 
         If the function raises or its process dies, the next caller runs it again.
-        It may return an awaitable, which runs in a task of its own. If the caller is cancelled,
-        that gets one more lease to finish and have its result stored.
+        It may return an awaitable, which runs in the caller's task. If that is cancelled, it may
+        have had its effect, so later callers get ResultNotStoredError. To let it finish, wrap this
+        call in asyncio.shield().
 
         Args:
             ttl: How long the result is kept. By default a day.
@@ -513,23 +514,25 @@ class AsyncKvorum:
             fingerprint=fingerprint,
             holder=holder,
         )
+        cancellations = _count_cancellations()
         try:
-            returned = function() if await once.begin() else UNSET
-            if not inspect.isawaitable(returned):
-                once.result = returned
-                return await once.finish()
+            if await once.begin():
+                once.has_started = True
+                returned = function()
+                once.result = await returned if inspect.isawaitable(returned) else returned
+            return await once.finish()
         except BaseException as error:
-            await once.fail(session, error)
+            # A cleanup in the function can replace the caller's cancellation by its own failure.
+            is_interrupt = not isinstance(error, Exception) or (
+                _follows_cancellation(error) and _count_cancellations() > cancellations
+            )
+            await once.fail(session, error, is_interrupt=is_interrupt)
             raise
-        return await OnceTask(once, session, returned).wait()
 
     async def close(self) -> None:
         """Waits for the calls in flight, and ends all watches and mirrors. Open locks expire."""
         if not self._bound or not self._bound[0].is_closed():
-            # Ctrl-C cancels the main task, and the loop cannot end before that has. A function of
-            # once() that has lost its caller needs no open client to store its result.
-            is_cancelled = is_cancelling(asyncio.current_task())
-            await self._session().close(waits_for_detached=not is_cancelled)
+            await self._session().close()
 
     async def __aenter__(self) -> Self:
         return self
@@ -575,3 +578,16 @@ class AsyncKvorum:
         while listing.has_more:
             for entry in await listing.next_page(self._session()):
                 yield entry
+
+
+def _count_cancellations() -> int:
+    """The current task's pending cancellations. Python 3.10 cannot tell."""
+    if sys.version_info >= (3, 11) and (task := asyncio.current_task()):
+        return task.cancelling()
+    return 0
+
+
+def _follows_cancellation(error: BaseException | None) -> bool:
+    while error and not isinstance(error, asyncio.CancelledError):
+        error = error.__context__
+    return error is not None

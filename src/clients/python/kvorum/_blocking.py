@@ -13,8 +13,7 @@ from typing_extensions import Self
 from ._bulk import Listing, run_batch
 from ._deadline import DEFAULT_TIMEOUT
 from ._errors import ConditionFailedError, LockHeldError, cannot_await_error
-from ._lease import Lease
-from ._lock import FencedLock
+from ._lock import FencedLock, create_acquisition
 from ._mirror import Mirror, MirrorOptions, MirrorState, MirrorStatus
 from ._once import DEFAULT_TTL, Once
 from ._operations import UNSET, Operation, Outcome, Quorum, Unset
@@ -439,6 +438,7 @@ class Kvorum:
 
         Args:
             max_wait: When to raise LockHeldError. By default 10 seconds, or 0 with `at_least`.
+                math.inf waits for ever.
             lease: How long the lock stays valid without a renewal.
             margin: How much longer others wait for a lock that was not released.
             at_least: How long the lock stays taken even if it is released earlier.
@@ -494,7 +494,8 @@ class Kvorum:
         """Runs the function once per key, and gives every caller its result as it was stored.
 
         If the function raises or its process dies, the next caller runs it again.
-        It runs on the calling thread.
+        It runs on the calling thread. After an interrupt it may have had its effect, so later
+        callers get ResultNotStoredError.
 
         Args:
             ttl: How long the result is kept. By default a day.
@@ -517,6 +518,7 @@ class Kvorum:
         )
         try:
             if self._sessions.run(lambda _: once.begin()):
+                once.has_started = True
                 once.result = function()
                 if inspect.iscoroutine(once.result):
                     once.result.close()
@@ -524,7 +526,7 @@ class Kvorum:
                     raise cannot_await_error()
             return self._sessions.run(lambda _: once.finish())
         except BaseException as error:
-            self._sessions.run(once.fail, error)
+            self._sessions.run(once.fail, error, is_interrupt=not isinstance(error, Exception))
             raise
 
     def close(self) -> None:
@@ -569,15 +571,16 @@ class Kvorum:
     def _acquire(self, name: str, *, is_scoped: bool, **options: Any) -> FencedLock:
         lost: Future[str] = Future()
         lost.set_running_or_notify_cancel()
-        lease = Lease(self._session(), name, on_lost=lost.set_result, client=self, **options)
+        acquisition = create_acquisition(
+            self._session(), name, on_lost=lost.set_result, client=self, **options
+        )
         try:
-            self._sessions.run(lambda _: lease.acquire())
-            lock = FencedLock(lease, lost, self._sessions)
+            self._sessions.run(lambda _: acquisition.run())
+            lock = FencedLock(acquisition.lease, lost, self._sessions)
             # No handler covers the instant between this method and the start of a `with` block.
             if is_scoped:
-                lease.tie_to(lock)
+                acquisition.lease.tie_to(lock)
         except BaseException as error:
-            lease.waive_minimum_hold()
-            self._sessions.run(lease.abandon, error)
+            self._sessions.run(acquisition.abandon, error)
             raise
         return lock

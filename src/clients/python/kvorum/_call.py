@@ -19,7 +19,7 @@ from ._writes import MAX_REFUSED_IDS, REFUSED_ID_CODES
 _MAX_OPEN_ATTEMPTS = 3
 _MAX_UNKNOWN_OUTCOMES = 5
 _CHECK_INTERVAL = 0.05
-PROBE_INTERVAL = 0.25
+_PROBE_INTERVAL = 0.25
 _RETRY_PERIOD = 1
 _OVERLOAD_PAUSE = 0.1
 # In bytes a second. A window expects a fast network, because a failover waits for it to close.
@@ -185,7 +185,7 @@ class Call:
         silence = now() - attempt.exchange.active_at
         if silence < current.response_time() / 2:
             return None
-        self._transport.review_silence(current, probe_interval=PROBE_INTERVAL)
+        self._transport.review_silence(current, probe_interval=_PROBE_INTERVAL)
         allowed = OVERDUE * current.response_time() * 2**self._hedges
         allowed += attempt.hold_time if attempt.is_sent else 0
         is_overdue = silence >= allowed + self._upload_time(_SLOW_UPLOAD)

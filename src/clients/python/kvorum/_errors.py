@@ -52,6 +52,12 @@ class LockHeldError(KvorumError):
     _default_code = "lock_held"
 
 
+class LockLostError(KvorumError):
+    """The lock was lost before its release, so another holder may have run beside its work."""
+
+    _default_code = "lock_lost"
+
+
 class InProgressError(KvorumError):
     """Another caller of once() was still running the function when the wait ended."""
 
@@ -65,7 +71,7 @@ class FingerprintMismatchError(KvorumError):
 
 
 class ResultNotStoredError(KvorumError):
-    """The function of once() has run. Only the caller that ran it gets its `result`."""
+    """The function of once() has run, or was interrupted. Only its own caller gets a `result`."""
 
     _default_code = "result_not_stored"
     result: Any = None

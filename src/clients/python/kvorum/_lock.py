@@ -1,20 +1,72 @@
-"""The objects through which the application holds a lock."""
+"""Locks: their key, and the objects through which the application holds them."""
 
 import asyncio
+from collections.abc import Callable
 from concurrent.futures import Future
 
 from typing_extensions import Self
 
-from ._errors import UnavailableError
+from ._acquisition import Acquisition
+from ._errors import LockHeldError, LockLostError, UnavailableError
 from ._lease import Lease
+from ._leased_key import LeasedKey, document_of
 from ._session import Session
 from ._sessions import Sessions
+from ._time import Duration
+from ._values import Entry
 from ._with_statement import is_called_by_with_statement
+
+_KEY_PREFIX = "lock:"
+_DEFAULT_MAX_WAIT = 10
+
+
+def create_acquisition(
+    session: Session,
+    name: str,
+    *,
+    max_wait: Duration | None,
+    lease: Duration,
+    margin: Duration,
+    at_least: Duration,
+    holder: str | None,
+    on_lost: Callable[[str], None],
+    client: object = None,
+    reads_first: bool = False,
+) -> Acquisition:
+    async def read() -> Entry | None:
+        found = await session.execute(key.read, session.settings.timeout)
+        if not found or key.is_own(found):
+            return found
+        document = document_of(found)
+        if "holder" not in document:
+            state = f"is blocked by another kind of value in {key.name!r}"
+        elif "released" in document:
+            state = f"is held by {document['holder']}, for its minimum hold time"
+        else:
+            state = f"is held by {document['holder']}"
+        raise LockHeldError(f"The {key.title} {state}")
+
+    if not isinstance(name, str):
+        raise TypeError(f"The name of a lock must be a str, got {type(name).__name__}")
+    key = LeasedKey(
+        _KEY_PREFIX + name,
+        title=f"lock {name!r}",
+        lease=lease,
+        margin=margin,
+        at_least=at_least,
+        holder=holder,
+        members={},
+    )
+    if max_wait is None:
+        # With at_least, a caller that waited would run the job a second time.
+        max_wait = 0 if key.at_least else _DEFAULT_MAX_WAIT
+    held = Lease(session, key, on_lost=on_lost, client=client)
+    return Acquisition(session, held, read, max_wait=max_wait, reads_first=reads_first, queues=True)
 
 
 class _BaseLock:
     def __init__(self, lease: Lease) -> None:
-        self.name = lease.name
+        self.name = lease.key.name.removeprefix(_KEY_PREFIX)
         self.token = lease.token
         self._lease = lease
         self._entries: list[object] = []
@@ -44,6 +96,14 @@ class _BaseLock:
                 f"{self._lease.loss}"
             )
 
+    def _check_exit(self, loss: str | None, error_type: object) -> None:
+        """The work's own exception comes first."""
+        if loss and error_type is None:
+            raise LockLostError(
+                f"The lock {self.name!r} was lost before its release, so another holder may have "
+                f"run meanwhile. {loss}"
+            )
+
 
 class FencedLock(_BaseLock):
     """An acquired lock, whose lease is renewed until it is closed or lost. It can be entered once.
@@ -61,13 +121,16 @@ class FencedLock(_BaseLock):
         return self._lost
 
     def close(self) -> None:
-        """Releases the lock. A failure is only logged, and the lock then expires."""
+        """Releases the lock. The first call raises LockLostError if it was lost.
+
+        A release that fails is logged, and retried in the background.
+        """
         self.__exit__()
 
     def close_now(self) -> None:
-        """Like close(), but ignores at_least, so that another process can retry a failed job."""
+        """Ends a failed job: ignores at_least, so that others can retry it, and also a loss."""
         self._lease.waive_minimum_hold()
-        self.close()
+        self.__exit__(Exception)
 
     def __enter__(self) -> Self:
         entry = object()
@@ -81,12 +144,13 @@ class FencedLock(_BaseLock):
             raise
         return self
 
-    def __exit__(self, *exc_info: object) -> None:
+    def __exit__(self, error_type: object = None, *_: object) -> None:
         try:
-            self._sessions.run(self._lease.release)
+            loss = self._sessions.run(self._lease.release)
         except BaseException as error:
             self._sessions.run(self._lease.abandon, error)
             raise
+        self._check_exit(loss, error_type)
 
 
 class AsyncFencedLock(_BaseLock):
@@ -105,17 +169,16 @@ class AsyncFencedLock(_BaseLock):
         return asyncio.shield(self._lost)
 
     async def close(self) -> None:
-        """Releases the lock. A failure is only logged, and the lock then expires."""
-        try:
-            await self._lease.release(self._session)
-        except BaseException as error:
-            await self._lease.abandon(self._session, error)
-            raise
+        """Releases the lock. The first call raises LockLostError if it was lost.
+
+        A release that fails is logged, and retried in the background.
+        """
+        await self.__aexit__()
 
     async def close_now(self) -> None:
-        """Like close(), but ignores at_least, so that another process can retry a failed job."""
+        """Ends a failed job: ignores at_least, so that others can retry it, and also a loss."""
         self._lease.waive_minimum_hold()
-        await self.close()
+        await self.__aexit__(Exception)
 
     async def __aenter__(self) -> Self:
         try:
@@ -125,5 +188,10 @@ class AsyncFencedLock(_BaseLock):
             raise
         return self
 
-    async def __aexit__(self, *exc_info: object) -> None:
-        await self.close()
+    async def __aexit__(self, error_type: object = None, *_: object) -> None:
+        try:
+            loss = await self._lease.release(self._session)
+        except BaseException as error:
+            await self._lease.abandon(self._session, error)
+            raise
+        self._check_exit(loss, error_type)

@@ -84,7 +84,7 @@ class MirrorState:
         self.is_loaded = False
         # Whether open() has returned before the first load, for which reads then do not wait.
         self.has_opened_empty = False
-        # A node's 401 or 403, until the mirror has synchronized again.
+        # A node's refusal of the account, until one serves the mirror again.
         self.refusal: KvorumError | None = None
         self._bytes = 0
         # During a resync, the keys that it has not named yet.
@@ -125,6 +125,8 @@ class MirrorState:
         return now() - self.synced_at + self._lag > HEARTBEAT_TIMEOUT
 
     async def on_event(self, event: WatchEvent) -> None:
+        if event.type != "stale":
+            self.refusal = None
         if event.key is not None:
             await self._set(event.key, event.entry)
         elif event.type == "synced":
@@ -160,7 +162,6 @@ class MirrorState:
             self._lag = max(0, self._lag + self._listener_time - _SYNCED_INTERVAL)
         self.synced_at = now()
         self._listener_time = 0
-        self.refusal = None
         await self._set_status(_BEHIND if self._lag > HEARTBEAT_TIMEOUT else _CURRENT)
         if not self.is_loaded:
             await self._finish_loading()

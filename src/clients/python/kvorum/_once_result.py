@@ -8,7 +8,7 @@ import base64
 import dataclasses
 import hashlib
 import json
-from collections.abc import Mapping, Set
+from collections.abc import Callable, Mapping, Set
 from datetime import date, time, timedelta
 from decimal import Decimal
 from enum import Enum
@@ -19,6 +19,7 @@ from ._errors import Json
 from ._values import to_json
 
 _BYTES = (bytes, bytearray, memoryview)
+_SECRET_MASK = "*" * 10
 
 
 def encode_result(result: object) -> Json:
@@ -45,13 +46,31 @@ def _to_plain(value: Any) -> object:
         return _to_plain(value.value)
     # Pydantic 2 and 1, which validate by alias unless they are told otherwise.
     if hasattr(type(value), "model_dump"):
-        return value.model_dump(mode="json", by_alias=True)
+        return _check_secrets(value.model_dump(mode="json", by_alias=True), value.model_dump)
     if hasattr(type(value), "__fields__") and hasattr(value, "json"):
-        return json.loads(value.json(by_alias=True))
+        return _check_secrets(json.loads(value.json(by_alias=True)), value.dict)
     if dataclasses.is_dataclass(type(value)):
         names = [field.name for field in dataclasses.fields(value)]
         return {name: _to_plain(getattr(value, name)) for name in names}
     return value
+
+
+def _check_secrets(output: object, fields: Callable[[], object]) -> object:
+    """Pydantic writes a secret as stars, which every caller would take for its value."""
+    if _SECRET_MASK in repr(output) and _has_secret(fields()):
+        raise TypeError(
+            "The result has a secret, such as a SecretStr, which would be stored as stars. "
+            "Leave it out, or return its get_secret_value()"
+        )
+    return output
+
+
+def _has_secret(value: object) -> bool:
+    if isinstance(value, Mapping):
+        return any(map(_has_secret, value.values()))
+    if isinstance(value, (list, tuple, Set)):
+        return any(map(_has_secret, value))
+    return hasattr(value, "get_secret_value")
 
 
 def encode_fingerprint(fingerprint: object) -> Json:

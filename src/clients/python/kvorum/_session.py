@@ -4,14 +4,14 @@ import threading
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
 from itertools import filterfalse
-from typing import TypeVar
+from typing import TYPE_CHECKING, TypeVar
 from weakref import WeakValueDictionary
 
 from ._admission import Admission, Ticket
 from ._batcher import Batcher, Submission
 from ._deadline import Deadline, align_deadlines
 from ._errors import KvorumError, closed_error
-from ._fairness import LockUse, OnceCallers, RecentKeys, Turns, UpdatePacing
+from ._fairness import LockPlace, OnceCallers, RecentKeys, Turns, UpdatePacing
 from ._key_order import KeyOrder
 from ._lock_wait import LockWaits
 from ._operations import Operation, outcome_of
@@ -23,6 +23,9 @@ from ._stream import StreamMonitor
 from ._time import now
 from ._transport import Transport
 from ._values import Entry
+
+if TYPE_CHECKING:
+    from ._lease import Lease
 
 T = TypeVar("T")
 
@@ -45,8 +48,11 @@ class Session:
         self.update_turns = Turns(self.transport)
         self.update_pacing = RecentKeys(self.transport, UpdatePacing)
         self.lock_turns = Turns(self.transport)
-        self.lock_use = RecentKeys(self.transport, LockUse)
+        self.lock_places = RecentKeys(self.transport, LockPlace)
         self.lock_waits = LockWaits(self.transport)
+        # The latest lease of each key.
+        self.leases: WeakValueDictionary[str, Lease] = WeakValueDictionary()
+        self.once_turns = Turns(self.transport)
         self.once_callers: WeakValueDictionary[str, OnceCallers] = WeakValueDictionary()
         # The calls of once() whose results are being stored in the background.
         self.unstored_results: set[object] = set()
@@ -63,11 +69,13 @@ class Session:
         )
         self._in_flight: set[Ticket] = set()
         self._call_ended = Condition(runtime)
-        self._is_closed = False
+        self._stopped = Condition(runtime)
+        self.transport.stop_listeners.add(self._stopped.notify_all)
+        self.is_closed = False
         self._stops_when_idle = False
 
     def check_open(self) -> None:
-        if self._is_closed:
+        if self.is_closed:
             raise closed_error()
 
     async def admit(
@@ -97,16 +105,11 @@ class Session:
         """Makes close() wait until the ticket leaves. It takes no place in the wait queue."""
         self._in_flight.add(ticket)
 
-    def detach(self, ticket: Ticket) -> None:
-        ticket.is_detached = True
-        if self._is_closed:
-            self._call_ended.notify_all()
-
     def leave(self, ticket: Ticket) -> None:
         with self.transport.mutex:
             self._admission.leave(ticket)
         self._in_flight.discard(ticket)
-        if self._is_closed:
+        if self.is_closed:
             self._call_ended.notify_all()
             if self._stops_when_idle and not self._in_flight:
                 self.stop()
@@ -235,20 +238,27 @@ class Session:
                 request.give_up()
                 self._key_order.leave(request)
 
-    async def close(self, *, waits_for_detached: bool = True) -> None:
+    async def run_even_if_closed(self, work: Callable[["Session"], Awaitable[T]]) -> T:
+        """For a release or a result whose work has outlasted close(). It gets its own session."""
+        if not self.transport.is_stopped or self.transport.is_inherited:
+            return await work(self)
+        session = Session(self.settings, type(self.runtime)(self.settings))
+        try:
+            return await work(session)
+        finally:
+            await session.close()
+
+    async def sleep_while_open(self, seconds: float) -> None:
+        await self._stopped.wait_for(lambda: self.transport.is_stopped, now() + seconds)
+
+    async def close(self) -> None:
         """Takes no new calls, waits for those in flight, and ends the background work."""
-
-        def is_drained() -> bool:
-            if waits_for_detached:
-                return not self._in_flight
-            return all(ticket.is_detached for ticket in self._in_flight)
-
-        self._is_closed = True
+        self.is_closed = True
         self.lock_waits.stop()
         try:
             deadline = Deadline(self.settings.timeout, self.transport.resolved_at)
             deadline.enter_queue(lambda: self._batcher.moved_at)
-            await deadline.wait_for(self._call_ended, is_drained)
+            await deadline.wait_for(self._call_ended, lambda: not self._in_flight)
         finally:
             self.stop()
         await self.runtime.join()
@@ -259,7 +269,7 @@ class Session:
         That call stands still meanwhile, and may hold what others need. So the wait leaves them
         time to finish afterwards, and the last one ends the background work.
         """
-        self._is_closed = True
+        self.is_closed = True
         self.lock_waits.stop()
         self._stops_when_idle = True
         tickets = self._in_flight.copy()
@@ -273,7 +283,7 @@ class Session:
 
     def stop(self) -> None:
         """Like close(), but waits for nothing."""
-        self._is_closed = True
+        self.is_closed = True
         self.lock_waits.stop()
         self.transport.stop()
 

@@ -10,6 +10,7 @@ from ._endpoints import Endpoint, WatchHealth, healthiest
 from ._errors import (
     MALFORMED,
     KvorumError,
+    RejectedError,
     UnavailableError,
     closed_error,
     error_of_response,
@@ -26,9 +27,6 @@ HEARTBEAT_TIMEOUT = 15
 # A node may need half a minute to load a large prefix.
 _MAX_STALE_IN_A_ROW = 6
 _TEMPORARY_REJECTIONS = {"too_many_failed_logins", "level_not_reached"}
-# Nodes count each refused token as a failed login, so a refused stream returns slowly.
-_FIRST_PAUSE_AFTER_REFUSAL = 1
-_LONGEST_PAUSE_AFTER_REFUSAL = 30
 _CHECK_INTERVAL = 0.1
 _PROBE_INTERVAL = 0.5
 
@@ -125,7 +123,7 @@ class Stream:
         self._headers = {"Accept": "*/*"}
         query = f"watch=true&values={str(bool(values)).lower()}"
         if exact:
-            path, headers = address_of_key(prefix)
+            path, headers = _address_of_key(prefix)
             self._path = f"{path}?{query}"
             self._headers |= headers
         else:
@@ -141,7 +139,6 @@ class Stream:
         self._last_problem: KvorumError = UnavailableError("No node began the watch in time")
         self._progress_at = now()
         self._rounds = 0
-        self._refusals = 0
         self._stale_in_a_row = 0
 
     def has_ended(self) -> bool:
@@ -213,18 +210,8 @@ class Stream:
 
     async def _keep_connecting(self) -> None:
         while not self.has_ended():
-            try:
-                await self._try_each_endpoint()
-                pause = backoff(self._rounds, first=0.1, longest=2)
-            except KvorumError as error:
-                if error.status not in (401, 403) or not await self._subscriber.on_refusal(error):
-                    raise
-                pause = backoff(
-                    self._refusals,
-                    first=_FIRST_PAUSE_AFTER_REFUSAL,
-                    longest=_LONGEST_PAUSE_AFTER_REFUSAL,
-                )
-                self._refusals += 1
+            await self._try_each_endpoint()
+            pause = backoff(self._rounds, first=0.1, longest=2)
             await self.changed.wait_for(self.has_ended, now() + pause)
             self._rounds += 1
 
@@ -245,6 +232,11 @@ class Stream:
         # A watch outlives its token, so only the rejection of a fresh one is final.
         needs_token = error.code == "unauthenticated" and not self._has_replaced_token
         is_temporary = isinstance(error, UnavailableError) or error.code in _TEMPORARY_REJECTIONS
+        is_refusal = isinstance(error, RejectedError) and (
+            error.status in (401, 403) or error.code == "too_many_failed_logins"
+        )
+        if is_refusal and not needs_token and await self._subscriber.on_refusal(error):
+            return
         if not needs_token and not is_temporary:
             raise error
         # After a stale event, the node has already said why it disconnects.
@@ -335,7 +327,7 @@ class Stream:
             self._stale_in_a_row = 0
             self._progress_at = now()
         if event.type == "synced":
-            self._rounds = self._refusals = 0
+            self._rounds = 0
             self._has_replaced_token = False
         self._last_id = event.id or self._last_id
         await self._subscriber.on_event(event)
@@ -345,7 +337,7 @@ def _watch_error(endpoint: Endpoint, reason: str) -> UnavailableError:
     return UnavailableError(f"The watch on {endpoint.url} failed: {reason}")
 
 
-def address_of_key(key: str) -> tuple[str, dict[str, str]]:
+def _address_of_key(key: str) -> tuple[str, dict[str, str]]:
     """A key's path, and the header by which a node notices that a proxy has rewritten it."""
     return f"/kv/{_escape(key)}", {"X-Kvorum-Key-Checksum": f"{zlib.crc32(key.encode()):08x}"}
 

@@ -97,9 +97,6 @@ class MockNode(ThreadingHTTPServer):
         self._receipts: dict[str, Json] = {}
         # The X-Kvorum-Queue-Ms and X-Kvorum-Waited-Ms of each batch that has them.
         self.waits: list[tuple[int, int]] = []
-        self.long_polls: list[str] = []
-        # Whether a long poll finds its key free. Otherwise it is refused.
-        self.frees_keys = False
         self.watches: list[tuple[str, str | None]] = []
         # The pieces of its event streams. None ends a stream, and a status refuses one.
         self.stream: SimpleQueue[bytes | int | None] = SimpleQueue()
@@ -190,10 +187,6 @@ class _Handler(BaseHTTPRequestHandler):
             if self.server.probes == "hang":
                 self.server.hang()
             return None
-        if "?wait=" in self.path:
-            self.server.long_polls.append(self.path)
-            status, code = (404, "not_found") if self.server.frees_keys else (400, "bad_request")
-            return self.answer(status, json.dumps(problem(status, code)).encode())
         if "watch=true" not in self.path:
             return self.answer(200, b"{}")
         self.server.watches.append((self.path, self.headers["Last-Event-ID"]))

@@ -1,16 +1,15 @@
-"""Leases and fairness, against mock nodes."""
+"""Leases and their release, against mock nodes."""
 
 import asyncio
 import gc
 import threading
-import time
 from collections.abc import Callable
 from contextlib import ExitStack
 
 import pytest
-from conftest import LONG, Mock, Step, leap_a_day, problem, until
+from conftest import LONG, Json, Mock, Step, leap_a_day, problem, until
 
-from kvorum import AsyncKvorum, Kvorum, RejectedError, UnavailableError
+from kvorum import AsyncKvorum, Kvorum, LockLostError, RejectedError, UnavailableError
 from kvorum._runtime import Condition
 from kvorum._time import now
 
@@ -60,20 +59,96 @@ def test_a_renewal_without_an_id_leaves_a_node_that_hangs_before_the_lease_ends(
     assert two.items[0]["value"]["renewed"]
 
 
-def test_a_client_that_keeps_a_lock_busy_pauses_for_longer_than_others_poll(
+@pytest.mark.parametrize("successor", [{}, {"lock:report": {"value": {"id": "x"}, "etag": "x"}}])
+def test_leaving_the_block_fails_if_only_the_release_knows_of_the_loss(
+    mock: Mock, successor: dict[str, Json]
+) -> None:
+    node = mock("store")
+    with Kvorum(node.url, timeout=LONG) as kv:
+        with pytest.raises(LockLostError) as failure, kv.lock("report", lease=600) as lock:
+            node.stored = successor.copy()
+            assert lock.is_held()
+        lock.close()
+    assert failure.value.code == "lock_lost" and not isinstance(failure.value, UnavailableError)
+    assert node.stored == successor
+
+
+def test_closing_a_lock_whose_lease_has_run_out_fails_and_still_frees_its_key(
     mock: Mock, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    def waits_for_its_turn() -> bool:
-        begun = time.monotonic()
-        for _ in range(2):
-            kv.lock("report").close()
-        return time.monotonic() - begun > 0.5
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            lock = await kv.lock("report")
+            monkeypatch.setattr("kvorum._lease.now", lambda: now() + 25)
+            with pytest.raises(LockLostError, match="not renewed in time"):
+                await lock.close()
+            await lock.close()
 
-    monkeypatch.setattr("kvorum._lease._LONGEST_TURN", 0.2)
-    node = mock()
-    node.script = [node.free_lock]
-    with Kvorum(node.url, timeout=LONG) as kv:
-        until(waits_for_its_turn)
+    node = mock("store")
+    asyncio.run(main())
+    assert not node.stored
+
+
+def test_the_works_own_exception_comes_before_the_loss(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv, kv.lock("report"):
+            node.stored.clear()
+            raise KeyError
+
+    node = mock("store")
+    pytest.raises(KeyError, asyncio.run, main())
+    with pytest.raises(KeyError), Kvorum(node.url, timeout=LONG) as kv, kv.lock("report"):
+        node.stored.clear()
+        raise KeyError
+
+
+def test_closing_after_a_failed_job_reports_no_loss(mock: Mock) -> None:
+    node = mock("store")
+    with Kvorum(node.url, timeout=LONG) as kv, kv.lock("report", at_least=600) as lock:
+        node.stored.clear()
+        lock.close_now()
+    assert "delete" in [item["op"] for item in node.items]
+
+
+def test_a_renewal_that_overtakes_the_release_is_no_loss(mock: Mock) -> None:
+    node = mock("store")
+    with Kvorum(node.url, timeout=LONG) as kv, kv.lock("report", lease=600):
+        value = node.stored["lock:report"]["value"] | {"renewed": True}
+        node.stored["lock:report"] = {"value": value, "etag": "renewed"}
+    assert not node.stored
+
+
+@pytest.mark.parametrize("failure", ["drop", problem(507, "disk_full")])
+def test_a_failed_release_is_no_loss_and_is_retried_conditionally(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture, failure: Step
+) -> None:
+    monkeypatch.setattr("kvorum._leased_key._RETRY_PAUSE", 0.001)
+    node = mock("store")
+    with Kvorum(node.url, timeout=LONG, retry_writes=False) as kv:
+        with kv.lock("report", lease=1800):
+            node.script = [failure] * 3 + ["store"]
+        until(lambda: not node.stored)
+    assert "could not be released" in caplog.text
+    assert all("ifMatch" in item for item in node.items if item["op"] == "delete")
+
+
+def test_a_task_that_holds_a_lock_when_its_program_ends_releases_it(mock: Mock) -> None:
+    async def main() -> None:
+        async def refresh() -> None:
+            async with kv.lock("report"):
+                held.set()
+                await asyncio.Event().wait()
+
+        held = asyncio.Event()
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            tasks.append(asyncio.create_task(refresh()))
+            await held.wait()
+        assert node.stored
+
+    tasks: list[asyncio.Task[None]] = []
+    node = mock("store")
+    asyncio.run(main())
+    assert tasks[0].cancelled() and not node.stored
 
 
 def test_a_lock_object_is_entered_only_once_and_only_while_it_is_held(mock: Mock) -> None:
@@ -93,9 +168,10 @@ def test_a_task_that_lost_a_shared_lock_does_not_release_its_successors(mock: Mo
     async def main() -> None:
         async with AsyncKvorum(node.url, timeout=LONG) as kv:
             shared = kv.lock("report", lease=600)
-            async with shared as first:
-                node.stored.clear()
-                second = await asyncio.create_task(shared.__aenter__())
+            with pytest.raises(LockLostError):
+                async with shared as first:
+                    node.stored.clear()
+                    second = await asyncio.create_task(shared.__aenter__())
             assert not first.is_held() and second.is_held() and node.stored
 
     node = mock("store")

@@ -1,17 +1,17 @@
-"""How waiters use the queue at a node, and what they do without one."""
+"""How waiters use the queue at a node. test_lock_cases.py has the choice of each request."""
 
 import asyncio
+import math
 import threading
-import time
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from typing import Any
 
 import pytest
 from conftest import LONG, Connect, Mock, MockNode, Step, problem, until
 
-from kvorum import AsyncKvorum, Kvorum, KvorumError, LockHeldError
-from kvorum._fairness import LockUse
-from kvorum._time import now
+from kvorum import AsyncKvorum, Kvorum, KvorumError, LockHeldError, RejectedError
+from kvorum._fairness import LockPlace
 
 QUEUED = problem(412, "precondition_failed", queued=True)
 TURNED_AWAY = problem(412, "precondition_failed")
@@ -27,22 +27,52 @@ def test_a_waiter_keeps_its_place_through_several_requests_and_never_reads(
     mock: Mock, connect: Connect
 ) -> None:
     node = mock(lambda: threading.Event().wait(0.05) or QUEUED, QUEUED, "ok")
-    assert connect(node.url).lock("report", max_wait=LONG, lease=9).is_held()
-    assert operations(node) == "put put put" and not node.long_polls
+    assert connect(node.url).lock("report", max_wait=math.inf, lease=9).is_held()
+    assert operations(node) == "put put put put"
     assert all(item["first"] for item in node.items)
-    assert all(0 < queue <= 3000 for queue, _ in node.waits)
+    assert node.waits[0][0] <= 250 and all(queue <= 2000 for queue, _ in node.waits)
     assert node.waits[2][1] >= node.waits[1][1] >= 50
 
 
-def test_a_caller_that_reads_first_queues_too_and_does_not_read_when_it_returns(
-    mock: Mock, monkeypatch: pytest.MonkeyPatch
+@pytest.mark.parametrize(
+    ("settings", "options", "ttl"),
+    [({"retry_writes": False}, {}, 30), ({}, {"at_least": 3600}, 3600), ({}, {"lease": 590}, 600)],
+)
+def test_every_waiter_queues_with_a_reservation_and_gets_its_lease_from_the_confirmation(
+    mock: Mock, settings: dict[str, Any], options: dict[str, Any], ttl: int
 ) -> None:
-    monkeypatch.setattr(LockUse, "_RECENT", LONG)
-    node = mock(HELD, {"etag": "e", "timestamp": "1.00000", "queued": True})
-    with Kvorum(node.url, timeout=LONG) as kv:
-        for _ in range(2):
-            kv.lock("report", max_wait=LONG, lease=600).close()
-    assert operations(node) == "get put delete put delete" and len(node.waits) == 2
+    reserved = {"etag": "reserved", "timestamp": "1.00000", "queued": True}
+    node = mock(HELD, reserved, {"etag": "confirmed", "timestamp": "2.00000"})
+    with Kvorum(node.url, timeout=LONG, **settings) as kv:
+        assert kv.lock("report", max_wait=LONG, **options).token == 2 << 16
+    _, reservation, confirmation = node.items
+    assert (reservation["ttl"], reservation["ifNoneMatch"], len(node.waits)) == ("3000ms", "*", 1)
+    assert (confirmation["ttl"], confirmation["ifMatch"]) == (f"{ttl}000ms", "reserved")
+
+
+def test_a_lost_reservation_means_that_the_lock_is_held(mock: Mock) -> None:
+    node = mock(QUEUED, "ok", TURNED_AWAY, "ok")
+    with Kvorum(node.url, timeout=LONG) as kv, kv.lock("report", max_wait=LONG):
+        assert [item["ttl"] for item in node.items[1:]] == [
+            "3000ms",
+            "30000ms",
+            "6000ms",
+            "30000ms",
+        ]
+
+
+def test_a_caller_that_waits_in_short_steps_keeps_its_place_until_it_is_served(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    def wait(begin: float, end: float, *, is_served: bool = False) -> float:
+        monkeypatch.setattr("kvorum._fairness.now", lambda: begin)
+        since = place.enter()
+        monkeypatch.setattr("kvorum._fairness.now", lambda: end)
+        place.leave(is_served=is_served)
+        return since
+
+    place = LockPlace()
+    assert [wait(1, 2), wait(2.5, 3, is_served=True), wait(3.1, 4), wait(5, 6)] == [1, 1, 3.1, 5]
 
 
 @pytest.mark.parametrize("is_free", [False, True])
@@ -64,31 +94,50 @@ def test_a_wait_that_has_ended_names_the_holder_or_takes_a_free_lock(
             pytest.raises(LockHeldError, kv.lock, "report", max_wait=0.1).match("held by Ada")
 
 
-@pytest.mark.parametrize("frees_keys", [False, True])
-def test_beside_a_node_that_does_not_queue_a_waiter_long_polls_or_backs_off(
-    mock: Mock, frees_keys: bool
+def test_a_waiter_that_no_node_queues_backs_off(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    node = mock(*[TURNED_AWAY] * 4, "ok", "ok", MISSING, "ok")
-    node.frees_keys = frees_keys
-    with Kvorum(node.url, timeout=LONG) as kv:
-        begun = now()
-        kv.lock("a/b", max_wait=LONG).close()
-        assert frees_keys or now() - begun >= 0.075
-        assert kv.lock("a/b", max_wait=LONG).is_held()
-    assert node.long_polls[0].startswith("/kv/lock%3Aa%2Fb?wait=") and len(node.long_polls) == 4
-    assert operations(node) == "put put put put put delete get put"
+    def backoff(attempt: int, **_: float) -> float:
+        attempts.append(attempt)
+        return 0
+
+    attempts: list[int] = []
+    monkeypatch.setattr("kvorum._acquisition.backoff", backoff)
+    node = mock(TURNED_AWAY, TURNED_AWAY, QUEUED, TURNED_AWAY, "ok")
+    with Kvorum(node.url, timeout=LONG) as kv, kv.lock("report", max_wait=LONG):
+        assert attempts == [0, 1]
 
 
-@pytest.mark.parametrize(
-    ("settings", "options"), [({"retry_writes": False}, {}), ({}, {"at_least": 1})]
-)
-def test_a_minimum_hold_and_a_client_without_ids_stay_outside_the_queue(
-    mock: Mock, settings: dict[str, Any], options: dict[str, Any]
+def test_a_burst_of_locks_has_only_so_many_waiting_inserts(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    node = mock(HELD, MISSING, "ok")
-    with Kvorum(node.url, timeout=LONG, **settings) as kv:
-        assert kv.lock("report", max_wait=LONG, **options).is_held()
-    assert operations(node) == "get get put" and len(node.long_polls) == 1 and not node.waits
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            await asyncio.gather(*[kv.lock(str(name), max_wait=LONG) for name in range(20)])
+
+    monkeypatch.setattr("kvorum._lock_wait._MAX_WAITING_INSERTS", 3)
+    node = mock("store")
+    asyncio.run(main())
+    assert (len(node.stored), len(node.waits)) == (20, 3)
+
+
+def test_waiters_for_more_locks_than_connections_take_turns_in_the_queue(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            waiters = [asyncio.ensure_future(kv.lock(name, max_wait=LONG)) for name in "abc"]
+            await asyncio.to_thread(until, lambda: len(reserved()) == 3)
+        await asyncio.gather(*waiters, return_exceptions=True)
+
+    def reserved() -> set[str]:
+        return {item["key"] for item in node.items.copy() if item.get("ttl") == "3000ms"}
+
+    monkeypatch.setattr("kvorum._lock_wait._MAX_WAITING_INSERTS", 1)
+    node = mock("store")
+    node.stored = {f"lock:{name}": HELD for name in "abc"}
+    asyncio.run(main())
+    assert max(queue for queue, _ in node.waits) <= 250
 
 
 def test_a_queued_insert_holds_up_no_call_and_is_not_hedged(mock: Mock) -> None:
@@ -110,7 +159,7 @@ def test_a_waiter_leaves_a_frozen_node_with_the_same_id_and_then_queues_again(mo
     one.script = [lambda: one.awake.clear() or one.hang()]  # type: ignore[func-returns-value]
     with Kvorum(one.url, two.url, timeout=LONG) as kv:
         assert kv.lock("report", max_wait=LONG).is_held()
-    repeat, again = two.items
+    repeat, again, _ = two.items
     assert repeat["id"] == one.items[0]["id"] and "first" not in repeat and again["first"]
     assert two.waits[1][1] >= 100
 
@@ -145,33 +194,33 @@ def test_closing_a_client_takes_its_waiters_out_of_the_queue(mock: Mock) -> None
     assert operations(node) == "put put" and node.waits[1][0] == 0
 
 
-def test_only_a_client_that_no_node_queues_stands_back_once_a_period(
-    monkeypatch: pytest.MonkeyPatch,
+@pytest.mark.parametrize("refusals", [0, 1])
+def test_a_lock_or_reservation_that_arrives_while_its_client_closes_is_released(
+    mock: Mock, connect: Connect, refusals: int
 ) -> None:
-    def pause_at(wall: float) -> float:
-        monkeypatch.setattr(time, "time", lambda: wall)
-        return use.pause()
-
-    monkeypatch.setattr("kvorum._fairness.now", lambda: 0)
-    use = LockUse()
-    use.record_insert(was_queued=False, was_refused=True)
-    assert pause_at(30.1) == pytest.approx(0.2) and pause_at(30.4) == 0
-    use.record_insert(was_queued=True, was_refused=True)
-    assert pause_at(30.1) == 0
+    node = mock(*[QUEUED] * refusals, "hold", "store")
+    kv = connect(node.url)
+    with ThreadPoolExecutor() as pool:
+        lock = pool.submit(kv.lock, "report", max_wait=LONG)
+        until(lambda: len(node.items) > refusals)
+        kv.close()
+        assert pytest.raises(KvorumError, lock.result, LONG).value.code == "closed"
+    assert operations(node).endswith("put put delete") and not node.stored
 
 
-def test_a_racing_client_yields_once_a_period_and_less_as_its_turn_recedes(
-    monkeypatch: pytest.MonkeyPatch,
+def test_a_task_that_waits_for_its_own_clients_lock_leaves_none_when_the_program_ends(
+    mock: Mock,
 ) -> None:
-    def pause_after_release_at(wall: float) -> int:
-        monkeypatch.setattr(time, "time", lambda: wall)
-        use.record_insert(was_queued=False, was_refused=True)
-        use.record_release()
-        return round(use.pause() * 1000)
+    async def main() -> None:
+        async def refresh() -> None:
+            with suppress(RejectedError):
+                await kv.lock("report", max_wait=LONG)
 
-    monkeypatch.setattr("kvorum._fairness.now", lambda: time.time())
-    use = LockUse()
-    assert pause_after_release_at(30.5) == 0 and pause_after_release_at(31) == 0
-    use.record_own_release()
-    pauses = [pause_after_release_at(wall) for wall in (31, 31.04, 31.4, 32, 33, 34, 35)]
-    assert pauses == [100, 59, 0, 75, 350, 25, 0]
+        async with AsyncKvorum(node.url, timeout=LONG) as kv, kv.lock("report"):
+            node.script = ["store", "hold", "store"]
+            asyncio.create_task(refresh())
+            await asyncio.to_thread(until, lambda: len(node.items) == 3)
+
+    node = mock("store")
+    asyncio.run(main())
+    assert [item.get("ttl") for item in node.items[1:3]] == [None, "3000ms"] and not node.stored

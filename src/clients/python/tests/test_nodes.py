@@ -24,6 +24,7 @@ from kvorum import (
     ConditionFailedError,
     Kvorum,
     LockHeldError,
+    LockLostError,
     Operation,
     RejectedError,
     ResultNotStoredError,
@@ -235,7 +236,7 @@ def test_a_watch_resumes_from_an_id_and_ends_when_another_thread_closes_it(
 
 
 def test_a_lock_excludes_others_renews_itself_and_tells_of_its_loss(kv: Kvorum, key: str) -> None:
-    with kv.lock(key, lease=3, holder="me") as first:
+    with pytest.raises(LockLostError), kv.lock(key, lease=3, holder="me") as first:
         until(lambda: kv.get("lock:" + key)["renewed"])
         assert first.is_held() and kv.try_lock(key) is None
         pytest.raises(LockHeldError, kv.lock, key, max_wait=0.05).match("held by me")
@@ -246,6 +247,13 @@ def test_a_lock_excludes_others_renews_itself_and_tells_of_its_loss(kv: Kvorum, 
     second.close()
     pytest.raises(LockHeldError, kv.lock, key, max_wait=0).match("minimum hold time")
     assert not second.lost().done()
+
+
+def test_a_release_finds_out_that_another_holder_has_run(kv: Kvorum, key: str) -> None:
+    with pytest.raises(LockLostError), kv.lock(key, lease=600) as first:
+        kv.delete("lock:" + key)
+        kv.lock(key).close()
+        assert first.is_held()
 
 
 def test_a_paused_holder_knows_of_its_loss_at_once(kv: Kvorum, key: str) -> None:
@@ -329,7 +337,7 @@ def test_closing_ends_everything(nodes: str, key: str) -> None:
         lock, mirror, watch = kv.lock(key), kv.mirror(key), kv.watch(key)
     assert "closed" in lock.lost().result(LONG) and mirror.status().has_ended and list(watch) == []
     assert pytest.raises(RejectedError, kv.get, key).value.code == "closed"
-    lock.close()
+    pytest.raises(LockLostError, lock.close).match("client was closed")
     until(lambda: not any(thread.name.startswith("kvorum") for thread in threading.enumerate()))
 
 

@@ -385,83 +385,121 @@ def test_waiters_share_the_result_of_a_runner_that_renews_its_lease(
     assert len(node.items) < 50
 
 
-@pytest.mark.parametrize("has_returned", [True, False])
-def test_a_cancelled_caller_leaves_at_once_and_its_retry_gets_the_result(
-    mock: Mock, has_returned: bool
+def test_a_coroutine_runs_in_its_callers_task_and_context(mock: Mock) -> None:
+    async def main() -> None:
+        async def charge() -> bool:
+            step.set(step.get() + 1)
+            return asyncio.current_task() is caller
+
+        caller = asyncio.current_task()
+        step.set(1)
+        async with AsyncKvorum(mock("store").url, timeout=LONG) as kv:
+            assert await kv.once("k", charge) is True and step.get() == 2
+
+    step = contextvars.ContextVar[int]("step")
+    asyncio.run(main())
+
+
+@pytest.mark.parametrize("cleanup_fails", [False, True] if sys.version_info >= (3, 11) else [False])
+def test_a_cancelled_function_ends_inside_its_callers_lock_and_never_runs_again(
+    mock: Mock, cleanup_fails: bool
+) -> None:
+    async def main() -> None:
+        async def charge() -> None:
+            call.cancel()
+            try:
+                await asyncio.Event().wait()
+            finally:
+                was_locked.append("lock:account" in node.stored)
+                if cleanup_fails:
+                    raise KeyError("rollback")
+
+        async def pay() -> None:
+            async with kv.lock("account"):
+                await kv.once("k", charge)
+
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            call = asyncio.create_task(pay())
+            await asyncio.wait([call])
+            assert isinstance(call.exception(), KeyError) if cleanup_fails else call.cancelled()
+            with pytest.raises(ResultNotStoredError, match="Delete the key") as retry:
+                await kv.once("k", never)
+            assert not retry.value.has_result
+            await kv.delete("k")
+            assert await kv.once("k", lambda: "second") == "second"
+
+    was_locked: list[bool] = []
+    node = mock("store")
+    asyncio.run(main())
+    assert was_locked == [True]
+
+
+def test_a_timeout_inside_the_function_is_its_exception_and_frees_the_key(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            with pytest.raises(asyncio.TimeoutError):
+                await kv.once("k", lambda: asyncio.wait_for(asyncio.Event().wait(), 0.001))
+
+    node = mock("store")
+    asyncio.run(main())
+    assert not node.stored
+
+
+@pytest.mark.parametrize("is_shielded", [True, False])
+def test_a_function_that_is_shielded_or_has_returned_has_its_result_stored_despite_a_cancellation(
+    mock: Mock, is_shielded: bool
 ) -> None:
     async def main() -> None:
         async def charge() -> str:
             call.cancel()
-            if not has_returned:
-                await confirmed.wait()
-            node.script = ["drop", "store"]
+            if is_shielded:
+                await closing.wait()
+            node.script = [slowly("drop"), "store"]
             return "first"
 
-        confirmed = asyncio.Event()
+        closing = asyncio.Event()
         async with AsyncKvorum(node.url, timeout=LONG) as kv:
-            call = asyncio.create_task(kv.once("k", charge))
+            paying = asyncio.create_task(kv.once("k", charge))
+            call = asyncio.shield(paying) if is_shielded else paying
             await asyncio.wait([call])
             assert call.cancelled()
-            confirmed.set()
-            assert await kv.once("k", never) == "first"
+            closing.set()
 
     node = mock("store")
     asyncio.run(main())
+    assert node.stored["k"]["value"]["result"] == "first"
 
 
-@pytest.mark.parametrize("hangs", [True, False])
-def test_without_a_caller_a_function_that_hangs_or_fails_frees_its_key_and_is_logged(
-    mock: Mock, caplog: pytest.LogCaptureFixture, hangs: bool
-) -> None:
+def test_a_caller_that_is_cancelled_before_its_function_frees_the_key(mock: Mock) -> None:
     async def main() -> None:
-        async def charge() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            call = asyncio.create_task(kv.once("k", never))
+            await asyncio.to_thread(until, lambda: node.items)
+            node.apply(node.items[0])
             call.cancel()
             await asyncio.wait([call])
-            if hangs:
-                await asyncio.Event().wait()
-            raise KeyError("card")
 
-        async with AsyncKvorum(node.url, timeout=LONG) as kv:
-            call = asyncio.create_task(kv.once("k", charge, lease=1))
-            await asyncio.wait([call])
-            assert await kv.once("k", lambda: "second") == "second"
-
-    node = mock("store")
+    node = mock("hold", "store")
     asyncio.run(main())
-    assert ("outlasted its caller" if hangs else "KeyError") in caplog.text
+    assert not node.stored
 
 
-def test_the_end_of_the_loop_cancels_a_function_and_leaves_its_key(mock: Mock) -> None:
-    async def main() -> None:
-        async def charge() -> None:
-            begun.set()
-            try:
-                await asyncio.Event().wait()
-            finally:
-                ended.append(True)
+@pytest.mark.parametrize("interrupt", [KeyboardInterrupt, SystemExit])
+def test_an_interrupted_function_never_runs_again(
+    mock: Mock, interrupt: type[BaseException]
+) -> None:
+    def charge() -> None:
+        raise interrupt
 
-        async def pay() -> None:
-            async with AsyncKvorum(node.url, timeout=LONG) as kv:
-                await kv.once("k", charge)
-
-        begun = asyncio.Event()
-        asyncio.create_task(pay())
-        await begun.wait()
-
-    ended: list[bool] = []
-    node = mock("store")
-    asyncio.run(main())
-    assert ended and node.stored["k"]["value"]["once"] == "pending"
+    with Kvorum(mock("store").url, timeout=LONG) as kv:
+        pytest.raises(interrupt, kv.once, "k", charge)
+        pytest.raises(ResultNotStoredError, kv.once, "k", never).match("interrupted")
 
 
-@pytest.mark.parametrize("block", ["async with kv", "async with contextlib.aclosing(Closer())"])
-def test_ctrl_c_does_not_wait_for_a_function_and_leaves_its_key(mock: Mock, block: str) -> None:
-    code = f"""
-import asyncio, contextlib, signal
+def test_ctrl_c_cancels_a_coroutine_and_ends_its_key_without_a_result(mock: Mock) -> None:
+    code = """
+import asyncio, signal
 signal.signal(signal.SIGINT, signal.default_int_handler)
-kv = kvorum.AsyncKvorum(sys.argv[1], timeout=3600)
-class Closer:
-    aclose = kv.close
 async def charge():
     asyncio.get_running_loop().call_soon(signal.raise_signal, signal.SIGINT)
     try:
@@ -469,7 +507,7 @@ async def charge():
     finally:
         print("cancelled")
 async def main():
-    {block}:
+    async with kvorum.AsyncKvorum(sys.argv[1], timeout=3600) as kv:
         await kv.once("k", charge, lease=3600)
 try:
     asyncio.run(main())
@@ -479,86 +517,34 @@ except KeyboardInterrupt:
     node = mock("store")
     output, errors = run_program(code, node)
     assert output == "cancelled\ninterrupted\n"
-    assert errors.endswith("once the key has expired\n") and "Traceback" not in errors
-    assert node.stored["k"]["value"]["once"] == "pending"
+    assert "Delete the key" in errors and "Traceback" not in errors
+    assert node.stored["k"]["value"].keys() == {"once", "id"}
 
 
-@pytest.mark.skipif(sys.version_info < (3, 11), reason="needs Task.cancelling()")
-@pytest.mark.parametrize("fails", [False, True])
-def test_a_function_runs_on_after_its_cancelled_caller_has_closed_the_client(
-    mock: Mock, fails: bool
-) -> None:
-    async def main() -> None:
-        async def charge() -> str:
-            call.cancel()
-            await asyncio.wait([call])
-            if fails:
-                raise KeyError("card")
-            return "first"
+def test_a_secret_that_would_replay_as_stars_is_refused_as_a_result(mock: Mock) -> None:
+    class Card(pydantic.BaseModel):
+        number: str
+        pins: list[pydantic.SecretStr] = []
 
-        async def pay() -> None:
-            async with AsyncKvorum(node.url, timeout=LONG) as own:
-                await own.once("k", charge)
-
-        call = asyncio.create_task(pay())
-        await asyncio.wait([call])
-        async with AsyncKvorum(node.url, timeout=LONG) as kv:
-            assert await kv.once("k", lambda: "second") == ("second" if fails else "first")
-
-    node = mock("store")
-    asyncio.run(main())
+    card = Card(number="*" * 12 + "4242")
+    secret = Card(number="4242", pins=[pydantic.SecretStr("1234")])
+    with Kvorum(mock("store").url, timeout=LONG) as kv:
+        assert kv.once("card", lambda: card) == card.model_dump()
+        first = pytest.raises(ResultNotStoredError, kv.once, "k", lambda: secret)
+        assert first.match("get_secret_value") and first.value.result is secret
+        pytest.raises(ResultNotStoredError, kv.once, "k", never)
 
 
-def test_an_orderly_close_waits_for_a_function_whose_caller_was_cancelled(mock: Mock) -> None:
-    async def main() -> None:
-        async def charge() -> str:
-            call.cancel()
-            await closing.wait()
-            await asyncio.to_thread(slowly("ok"))
-            return "paid"
-
-        closing = asyncio.Event()
-        async with AsyncKvorum(node.url, timeout=LONG) as kv:
-            call = asyncio.create_task(kv.once("k", charge))
-            await asyncio.wait([call])
-            closing.set()
+@pytest.mark.parametrize("options", [{}, {"max_wait": 0}])
+def test_closing_lets_a_first_call_and_a_replay_finish(mock: Mock, options: Any) -> None:
+    async def main() -> object:
+        kv = AsyncKvorum(node.url, timeout=LONG)
+        calls = kv.once("new", lambda: "own", **options), kv.once("k", never, **options)
+        return await asyncio.gather(*calls, kv.close())
 
     node = mock("store")
-    asyncio.run(main())
-    assert node.stored["k"]["value"]["result"] == "paid"
-
-
-@pytest.mark.skipif(sys.version_info < (3, 11), reason="needs Task.cancelling()")
-def test_a_function_that_raises_a_cancellation_of_its_own_frees_its_key(mock: Mock) -> None:
-    async def main() -> None:
-        async def charge() -> None:
-            raise asyncio.CancelledError
-
-        async with AsyncKvorum(node.url, timeout=LONG) as kv:
-            with pytest.raises(asyncio.CancelledError):
-                await kv.once("k", charge)
-
-    node = mock("store")
-    asyncio.run(main())
-    assert not node.stored
-
-
-def test_a_coroutine_shares_its_context_and_its_exit_with_its_caller(mock: Mock) -> None:
-    async def main() -> None:
-        async def charge() -> None:
-            step.set(step.get() + 1)
-            raise SystemExit
-
-        step.set(1)
-        async with AsyncKvorum(node.url, timeout=LONG) as kv:
-            with pytest.raises(SystemExit):
-                await kv.once("k", charge)
-        assert step.get() == 2
-
-    step = contextvars.ContextVar[int]("step")
-    node = mock("store")
-    asyncio.run(main())
-    assert not node.stored
+    node.stored["k"] = {"value": DONE, "etag": "e"}
+    assert asyncio.run(main()) == ["own", "theirs", None]
 
 
 def test_a_function_that_outlasts_its_client_has_its_result_stored(mock: Mock) -> None:

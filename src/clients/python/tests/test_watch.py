@@ -114,11 +114,14 @@ def test_a_mirror_outlives_a_failing_listener(mock: Mock) -> None:
         assert mirror.is_current()
 
 
-@pytest.mark.parametrize(("status", "code"), [(401, "unauthenticated"), (403, "forbidden")])
-def test_a_refused_mirror_raises_the_cause_until_it_has_synchronized_again(
+@pytest.mark.parametrize(
+    ("status", "code"),
+    [(401, "unauthenticated"), (403, "forbidden"), (429, "too_many_failed_logins")],
+)
+def test_a_refused_mirror_raises_the_cause_until_a_node_serves_it_again(
     mock: Mock, connect: Connect, monkeypatch: pytest.MonkeyPatch, status: int, code: str
 ) -> None:
-    monkeypatch.setattr("kvorum._stream._FIRST_PAUSE_AFTER_REFUSAL", 0.001)
+    monkeypatch.setattr("kvorum._stream.backoff", lambda *_, **__: 0)
     node = mock()
     node.send(put("a"), event("synced", id="1"))
     mirror = connect(node.url).mirror()

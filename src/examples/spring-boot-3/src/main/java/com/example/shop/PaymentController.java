@@ -8,6 +8,7 @@ import io.kvorum.api.FingerprintMismatchException;
 import io.kvorum.api.InProgressException;
 import io.kvorum.api.Kvorum;
 import io.kvorum.api.OnceOptions;
+import io.kvorum.api.ResultNotStoredException;
 import java.security.Principal;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -50,6 +51,8 @@ class PaymentController {
         } catch (InProgressException | FingerprintMismatchException e) {
             return ResponseEntity.status(e instanceof InProgressException ? 409 : 422)
                     .build();
+        } catch (ResultNotStoredException e) {
+            return ResponseEntity.status(e.result() == null ? 410 : 200).body((Receipt) e.result());
         }
     }
 }

@@ -46,6 +46,9 @@ class PaymentTest {
 
         kv.put("payment:eve:4f1c", Map.of("once", "pending", "holder", "web-2", "id", "other"));
         assertThat(pay("eve", "4f1c", tea).getStatus()).isEqualTo(409);
+
+        kv.put("payment:cyd:4f1c", Map.of("once", "done", "id", "other"));
+        assertThat(pay("cyd", "4f1c", tea).getStatus()).isEqualTo(410);
     }
 
     private MockHttpServletResponse pay(String user, String key, String order) throws Exception {
