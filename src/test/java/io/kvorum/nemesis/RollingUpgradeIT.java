@@ -21,10 +21,9 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The nodes of a cluster are exchanged for those of another build, one by one and with their data, while clients work. With
@@ -52,61 +51,54 @@ class RollingUpgradeIT {
         today = Java.kvorumJar();
     }
 
-    @ParameterizedTest
-    @MethodSource(Release.GIVEN)
-    void a_released_cluster_is_upgraded_and_taken_back_under_load_until_its_level_is_let_go(Release release) {
+    @Test
+    void a_released_cluster_is_upgraded_and_taken_back_under_load_until_its_level_is_let_go() {
+        Release release = Release.LAST;
         Path released = release.jar();
         Random random = new Random(Seeds.seed());
         NemesisSettings settings = new NemesisSettings(
-                3,
-                release.knowsConditions() ? ConflictPolicy.LWW : oneOf(ConflictPolicy.values(), random),
-                oneOf(RepairMode.values(), random),
-                TIMEOUT_MILLIS,
-                TIMEOUT_MILLIS / 2);
+                3, ConflictPolicy.LWW, oneOf(RepairMode.values(), random), TIMEOUT_MILLIS, TIMEOUT_MILLIS / 2);
         try (Cluster cluster = new Cluster(settings, LocalNodes.ofAnyBuild(directory, settings.nodes(), 0))) {
             cluster.nodes().forEach(node -> node.install(released));
             cluster.startNodes();
             Aftermath aftermath = new Aftermath(cluster, random);
-            checkAndAddKeys("at first: ", cluster, release);
+            checkAndAddKeys("at first: ", cluster);
 
             cluster.nodes().forEach(node -> node.install(today));
             LocalNode holder = oneOf(cluster.nodes(), random).set("cluster.maxLevel=" + release.level());
             restartAll("held", cluster, release.level(), random);
             aftermath.judge();
-            checkAndAddKeys("held: ", cluster, release);
+            checkAndAddKeys("held: ", cluster);
 
             holder.unset("cluster.maxLevel");
             cluster.nodes().forEach(node -> node.install(released));
-            restartAll("back", cluster, release.knowsConditions() ? release.level() : 0, random);
+            restartAll("back", cluster, release.level(), random);
             aftermath.judge();
-            checkAndAddKeys("back: ", cluster, release);
+            checkAndAddKeys("back: ", cluster);
 
             cluster.nodes().forEach(node -> node.install(today));
             restartAll("risen", cluster, HIGHEST, random);
             aftermath.judge();
-            checkAndAddKeys("risen: ", cluster, release);
+            checkAndAddKeys("risen: ", cluster);
 
-            if (release.isBelowCurrentLevel()) {
-                LocalNode any = oneOf(cluster.nodes(), random);
-                any.stop();
-                any.install(released).start();
-                any.process().assertExitsWith(1);
-                assertThat(any.process().output())
-                        .containsPattern("identity.json has format " + HIGHEST + ", (but )?this version reads .*"
-                                + release.level() + "[:.] .*version");
-            }
+            LocalNode any = oneOf(cluster.nodes(), random);
+            any.stop();
+            any.install(released).start();
+            any.process().assertExitsWith(1);
+            assertThat(any.process().output())
+                    .containsPattern("identity.json has format " + HIGHEST + ", (but )?this version reads .*"
+                            + release.level() + "[:.] .*version");
         }
     }
 
     /** Documents, ends and reserved keys, which the clients do not write, go from build to build too. */
-    private void checkAndAddKeys(String set, Cluster cluster, Release release) {
-        if (release.knowsConditions()) {
-            LwwKeys keys = new LwwKeys();
-            List<NodeApi> nodes = cluster.nodes().stream().map(LocalNode::api).toList();
-            keys.write(set, nodes);
-            sets.add(set);
-            sets.forEach(written -> nodes.forEach(node -> keys.assertFound(written, node)));
-        }
+    private void checkAndAddKeys(String set, Cluster cluster) {
+
+        LwwKeys keys = new LwwKeys();
+        List<NodeApi> nodes = cluster.nodes().stream().map(LocalNode::api).toList();
+        keys.write(set, nodes);
+        sets.add(set);
+        sets.forEach(written -> nodes.forEach(node -> keys.assertFound(written, node)));
     }
 
     private static void awaitLevel(LocalNode node, int level) {
@@ -127,7 +119,7 @@ class RollingUpgradeIT {
      * In any order. The first node is killed, the second one stopped, the third one ends in either way.
      *
      * @param name begins the names of the clients
-     * @param level at which the nodes are to write in the end, while the clients go on; 0 when they know none
+     * @param level at which the nodes are to write in the end, while the clients go on
      */
     private static void restartAll(String name, Cluster cluster, int level, Random random) {
         List<LocalNode> order = new ArrayList<>(cluster.nodes());
@@ -138,9 +130,8 @@ class RollingUpgradeIT {
                 LocalNode node = order.get(i);
                 clients.restart(node, killed.get(i) ? node::kill : node::stop, CALLS_WHILE_DOWN);
             }
-            if (level > 0) {
-                cluster.nodes().forEach(node -> awaitLevel(node, level));
-            }
+
+            cluster.nodes().forEach(node -> awaitLevel(node, level));
             clients.awaitAnswers(CALLS_WHILE_DOWN);
         } finally {
             System.out.println("Clients \"" + name + "\", " + cluster.report());

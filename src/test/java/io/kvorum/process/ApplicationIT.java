@@ -1,6 +1,7 @@
 package io.kvorum.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.kvorum.config.BuildVersion;
 import io.kvorum.released.Release;
@@ -16,8 +17,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** An application with a pom of its own, in src/test/application, that depends on Kvorum as installed. */
 @NeedsPosix
@@ -55,16 +54,18 @@ class ApplicationIT {
                 .contains("shop INFO shop.Shop Vert.x 5.0.10", "shop INFO shop.Shop apples: 12");
     }
 
-    @ParameterizedTest
-    @MethodSource(Release.GIVEN)
+    @Test
     @Tag("long")
     @Tag("released")
-    void an_application_that_was_compiled_with_a_released_build_runs_with_this_one(Release release)
+    void an_application_that_was_compiled_with_the_last_release_runs_with_this_build()
             throws IOException, InterruptedException {
+        assumeTrue(Release.areJarsGiven(), Release.HOW);
         Path sources = PROJECT.resolve("src/test/application/src/main");
         Path classes = directory.resolve("classes");
         copy(sources.resolve("resources"), classes);
-        String[] javac = {"-cp", release.jar().toString(), "-d", classes.toString(), sources + "/java/shop/Shop.java"};
+        String[] javac = {
+            "-cp", Release.LAST.jar().toString(), "-d", classes.toString(), sources + "/java/shop/Shop.java"
+        };
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, javac))
                 .isZero();
 

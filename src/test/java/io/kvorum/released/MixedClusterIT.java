@@ -5,9 +5,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvorum.config.BuildVersion;
+import io.kvorum.process.LocalNode;
 import io.kvorum.process.LocalNodes;
 import io.kvorum.testing.EventSource;
 import io.kvorum.testing.Http;
@@ -23,12 +22,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Nodes of a released build and of today's are members of one cluster: so does everybody upgrade, one node after the other. */
 @Tag("released")
@@ -40,11 +37,15 @@ class MixedClusterIT {
     @TempDir
     private Path directory;
 
+    private final LwwKeys keys = new LwwKeys();
+
+    private static Path released;
     private static Path today;
 
     @BeforeAll
     static void findJars() {
         assumeTrue(Release.areJarsGiven(), Release.HOW);
+        released = Release.LAST.jar();
         today = Java.kvorumJar();
     }
 
@@ -52,20 +53,14 @@ class MixedClusterIT {
         nodes.forEach(node -> keys.assertFound(set, node));
     }
 
-    @ParameterizedTest
-    @MethodSource(Release.GIVEN)
+    @Test
     @Tag("full")
-    void a_node_that_was_away_gets_from_either_build_what_it_missed_and_goes_on_as_either(Release release) {
-        Path released = release.jar();
-        SampleKeys keys = release.keys();
+    void a_node_that_was_away_gets_from_either_build_what_it_missed_and_goes_on_as_either() {
         try (LocalNodes cluster = keys.cluster(directory, 3, 0)) {
             cluster.startFounders(released, today);
             List<NodeApi> all = cluster.founders();
             keys.write("at first: ", all);
             assertFoundByWayOfAll(keys, "at first: ", all);
-            if (!release.knowsConditions()) {
-                assertNewRequestsAreRefused(cluster.api(2));
-            }
 
             cluster.node(1).kill();
             keys.write("without the released one: ", all.subList(1, 3), "2");
@@ -83,27 +78,12 @@ class MixedClusterIT {
         }
     }
 
-    private static void assertNewRequestsAreRefused(NodeApi node) {
-        ObjectNode document = JsonNodeFactory.instance.objectNode();
-        document.putArray("value");
-        assertThat(List.of(
-                        node.getPath("/kv"),
-                        node.put("new", "v", "?ttl=1h"),
-                        node.get("new", "?r=linearizable"),
-                        node.call("PUT", "/kv/new", document, PATIENCE)))
-                .extracting(NodeApi.Response::code)
-                .containsOnly("level_not_reached");
-    }
-
     private static void awaitHeldByAll(SampleKeys keys, String set, List<NodeApi> nodes) {
         await(set).atMost(PATIENCE).until(() -> keys.isHeldAlike(set, nodes));
     }
 
-    @ParameterizedTest
-    @MethodSource(Release.GIVEN)
-    void nodes_of_either_build_join_and_leave_by_way_of_the_other(Release release) {
-        Path released = release.jar();
-        SampleKeys keys = release.keys();
+    @Test
+    void nodes_of_either_build_join_and_leave_by_way_of_the_other() {
         try (LocalNodes cluster = keys.cluster(directory, 3, 2)) {
             cluster.startFounders(released, today);
             keys.write("of three: ", cluster.founders());
@@ -125,12 +105,9 @@ class MixedClusterIT {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource(Release.GIVEN)
+    @Test
     @Tag("full")
-    void a_new_node_that_names_released_ones_as_its_peers_becomes_a_member_of_their_cluster(Release release) {
-        Path released = release.jar();
-        SampleKeys keys = release.keys();
+    void a_new_node_that_names_released_ones_as_its_peers_becomes_a_member_of_their_cluster() {
         try (LocalNodes cluster = keys.cluster(directory, 3, 1)) {
             cluster.startFounders(released);
             keys.write("of three: ", cluster.founders());
@@ -143,21 +120,15 @@ class MixedClusterIT {
         }
     }
 
-    static Stream<Release> ofLowerLevels() {
-        return Release.given().stream().filter(Release::isBelowCurrentLevel);
-    }
-
-    @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("ofLowerLevels")
+    @Test
     @Tag("full")
-    void a_released_node_that_comes_late_to_a_new_cluster_is_told_what_to_install(Release release) {
-        SampleKeys keys = new LwwKeys();
+    void a_released_node_that_comes_late_to_a_new_cluster_is_told_what_to_install() {
         try (LocalNodes cluster = keys.cluster(directory, 3, 0)) {
             cluster.node(1).install(today).start();
             cluster.start(today, 2);
             assertThat(cluster.api(1).put("session", "Ada", "?ttl=1h").status()).isEqualTo(200);
 
-            cluster.node(3).install(release.jar()).start();
+            cluster.node(3).install(released).start();
             await().atMost(PATIENCE)
                     .untilAsserted(() -> assertThat(cluster.node(3).process().output())
                             .contains("Upgrade node3 to version " + BuildVersion.read() + " or later"));
@@ -171,37 +142,49 @@ class MixedClusterIT {
         }
     }
 
-    static Stream<Release> fromLevel7() {
-        return Release.given().stream().filter(Release::knowsLevel7);
-    }
-
-    @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("fromLevel7")
-    void a_released_node_may_come_late_to_a_new_cluster_that_is_held_at_its_level(Release release) {
-        SampleKeys keys = release.keys();
+    @Test
+    void a_released_node_may_come_late_to_a_new_cluster_that_is_held_at_its_level() {
         try (LocalNodes cluster = keys.cluster(directory, 3, 0)) {
-            cluster.node(1).set("cluster.maxLevel=" + release.level());
+            cluster.node(1).set("cluster.maxLevel=" + Release.LAST.level());
             cluster.node(1).install(today).start();
             cluster.start(today, 2);
             assertThat(cluster.api(1).put("session", "Ada", "?ttl=1h").status()).isEqualTo(200);
 
-            cluster.start(release.jar(), 3);
+            cluster.start(released, 3);
             assertThat(cluster.api(3).get("session").value()).isEqualTo("Ada");
             keys.write("of three: ", cluster.founders());
             assertFoundByWayOfAll(keys, "of three: ", cluster.founders());
         }
     }
 
-    static Stream<Release> withConditions() {
-        return Release.given().stream().filter(Release::knowsConditions);
+    @Test
+    void a_node_refuses_to_migrate_beside_a_member_of_a_lower_level_and_migrates_after_all_have_stopped() {
+        try (LocalNodes cluster = keys.cluster(directory, 3, 0)) {
+            cluster.set("cluster.maxLevel=7").startFounders(released);
+            keys.write("at level 7: ", cluster.founders());
+            LocalNode first = cluster.node(1);
+            first.stop();
+            first.unset("cluster.maxLevel");
+
+            first.install(today).start();
+            first.process().assertExitsWith(1);
+            assertThat(first.process().output())
+                    .contains("is running at protocol level 7", "Stop all nodes", "first upgrade to 0.10.0");
+            assertThat(directory.resolve(LocalNode.DATA).resolve("node1/identity.json"))
+                    .content()
+                    .contains("\"format\":7");
+
+            cluster.node(2).stop();
+            cluster.node(3).kill();
+            cluster.all().forEach(node -> node.unset("cluster.maxLevel"));
+            cluster.startFounders(today);
+            assertFoundByWayOfAll(keys, "at level 7: ", cluster.founders());
+            keys.assertConditionsHold("at level 7: ", cluster.api(1), cluster.api(3));
+        }
     }
 
-    @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("withConditions")
-    void conditions_ends_and_command_lines_work_across_the_builds(Release release)
-            throws InterruptedException, ExecutionException {
-        Path released = release.jar();
-        LwwKeys keys = new LwwKeys();
+    @Test
+    void conditions_ends_and_command_lines_work_across_the_builds() throws InterruptedException, ExecutionException {
         try (LocalNodes cluster = keys.cluster(directory, 3, 0)) {
             // Two nodes of today could found the cluster without a released one that starts slowly.
             cluster.startFounders(released, today);
@@ -212,28 +195,20 @@ class MixedClusterIT {
             assertOneWinsEachRace(cluster.founders());
             assertEndedLockIsFree(cluster.api(1), cluster.api(2));
             assertEndedLockIsFree(cluster.api(2), cluster.api(1));
-            if (release.knowsLevel5()) {
-                assertLevel5Works(cluster.api(1), cluster.api(2));
-                assertLevel5Works(cluster.api(2), cluster.api(1));
-            } else {
-                assertThat(List.of(cluster.api(1), cluster.api(2)))
-                        .as("neither build ignores a delimiter")
-                        .extracting(node -> node.getPath("/kv?delimiter=/").code())
-                        .containsExactly("invalid_request", "level_not_reached");
-                assertAddsAndTakesAreRefused(cluster.api(1), "invalid_request");
-                assertAddsAndTakesAreRefused(cluster.api(2), "level_not_reached");
-            }
-            if (release.knowsLevel6()) {
-                WritesWithIds.assertAnsweredAgain("ids one: ", cluster.api(1), cluster.api(2));
-                WritesWithIds.assertAnsweredAgain("ids two: ", cluster.api(2), cluster.api(1));
-            }
-            assertCommandsWork(cluster, release, released, 2);
-            assertCommandsWork(cluster, release, today, 1);
+
+            assertAddsTakesAndWatchesWork(cluster.api(1), cluster.api(2));
+            assertAddsTakesAndWatchesWork(cluster.api(2), cluster.api(1));
+
+            WritesWithIds.assertAnsweredAgain("ids one: ", cluster.api(1), cluster.api(2));
+            WritesWithIds.assertAnsweredAgain("ids two: ", cluster.api(2), cluster.api(1));
+
+            assertCommandsWork(cluster, released, 2);
+            assertCommandsWork(cluster, today, 1);
         }
     }
 
     /** Adds, directories, takes, and a watch that begins at one build and resumes at the other. */
-    private static void assertLevel5Works(NodeApi first, NodeApi second) {
+    private static void assertAddsTakesAndWatchesWork(NodeApi first, NodeApi second) {
         String prefix = "at" + first.base().getPort() + "/";
         String path = "/kv/" + prefix + "visits/today";
         String watch = "/kv?watch=true&prefix=" + prefix;
@@ -261,19 +236,6 @@ class MixedClusterIT {
                         .getValue("value"))
                 .isEqualTo(4);
         assertThat(Http.get(second.base() + path).status()).isEqualTo(404);
-    }
-
-    /** Above all, a released node must not take a take for a delete, or an add for a change of the expiry. */
-    private static void assertAddsAndTakesAreRefused(NodeApi node, String code) {
-        String url = node.base() + "/kv/untouched";
-        String etag = Http.put(url, "1").header("ETag");
-        assertThat(List.of(
-                        Http.patch(url + "?add=1&ttl=1h"),
-                        Http.delete(url + "?take=true"),
-                        Http.put(url + "?ttl=keep", "2")))
-                .extracting(answer -> answer.json().getString("code"))
-                .containsOnly(code);
-        assertThat(Http.get(url).header("ETag")).isEqualTo(etag);
     }
 
     private static void assertOneWinsEachRace(List<NodeApi> nodes) throws InterruptedException, ExecutionException {
@@ -307,7 +269,7 @@ class MixedClusterIT {
     }
 
     /** @param at a node of the other build */
-    private static void assertCommandsWork(LocalNodes cluster, Release release, Path jar, int at) {
+    private static void assertCommandsWork(LocalNodes cluster, Path jar, int at) {
         String server = " --timeout 30000 --server " + cluster.node(at).address();
         String key = "command/" + at;
         cluster.command(jar, "put " + key + " Ada --if-absent --ttl 1h" + server);
@@ -315,6 +277,7 @@ class MixedClusterIT {
         assertThat(cluster.command(jar, "export - --prefix " + key + server)).contains(key, "Ada", "expires");
         assertThat(cluster.command(jar, "lock nightly" + server + " -- echo locked"))
                 .contains("locked");
-        assertThat(cluster.command(jar, "cluster status" + server)).contains(release.version(), BuildVersion.read());
+        assertThat(cluster.command(jar, "cluster status" + server))
+                .contains(Release.LAST.version(), BuildVersion.read());
     }
 }

@@ -1,13 +1,6 @@
 package io.kvorum.released;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
-import io.kvorum.version.Build;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.Stream;
 
 /** The released builds. Today's source cannot make their jars, so whoever runs the tests says where these are. */
 public enum Release {
@@ -27,12 +20,9 @@ public enum Release {
 
     private static final String PROPERTY = "kvorum.released.jars";
 
-    /** For {@code @MethodSource}: a test runs for each of {@link #given}. */
-    public static final String GIVEN = "io.kvorum.released.Release#given";
-
     /** What to do when the jars are not given. */
-    public static final String HOW = "Name the directory with a kvorum-<commit>.jar of each released build to test: -D"
-            + PROPERTY + "=<directory>";
+    public static final String HOW =
+            "Name the directory with the kvorum-<commit>.jar of the last release: -D" + PROPERTY + "=<directory>";
 
     private final String commit;
     private final String version;
@@ -46,18 +36,6 @@ public enum Release {
 
     public static boolean areJarsGiven() {
         return System.getProperty(PROPERTY) != null;
-    }
-
-    /** Those whose jars are in the directory. Skips the test when no directory is named, and fails it when that has no jar. */
-    public static List<Release> given() {
-        assumeTrue(areJarsGiven(), HOW);
-        List<Release> given = Stream.of(values())
-                .filter(release -> Files.exists(release.jar()))
-                .toList();
-        assertThat(given)
-                .withFailMessage("%s has no released jar. %s", System.getProperty(PROPERTY), HOW)
-                .isNotEmpty();
-        return given;
     }
 
     String version() {
@@ -108,11 +86,6 @@ public enum Release {
 
     boolean hasDiskEngine() {
         return compareTo(VERSION_0_4) >= 0;
-    }
-
-    /** Whether the current build knows a higher level, at which a cluster shuts this release out. */
-    public boolean isBelowCurrentLevel() {
-        return level() < Build.running("").highest().number();
     }
 
     /** Those that ask most of it. */
