@@ -36,6 +36,8 @@ public final class StorageException extends RuntimeException {
         WRONG_CLUSTER,
         /** The directory's keys were placed on the ring with different settings. */
         WRONG_PLACEMENT,
+        /** The directory holds siblings, but nothing says whether to keep them. */
+        UNKNOWN_CONFLICTS,
         /** A newer version wrote the directory. */
         UNKNOWN_FORMAT,
         /** The operating system refused an operation. */

@@ -4,7 +4,6 @@ import io.kvorum.storage.table.MemorySettings;
 import io.kvorum.version.Build;
 import io.kvorum.version.ConflictPolicy;
 import java.util.Objects;
-import java.util.function.Supplier;
 
 /**
  * The settings of a store.
@@ -12,7 +11,7 @@ import java.util.function.Supplier;
  * @param nodeId the node that owns the data; another node's directory is refused
  * @param clusterName the cluster that owns the data; another cluster's directory is refused
  * @param build the running build; a directory with formats that this build does not know is refused
- * @param conflicts gives the {@link #policy}, which may change only while the store is empty
+ * @param conflicts gives the {@link #policy}
  * @param fsync when the log is forced to disk
  * @param fsyncIntervalMillis the timer of {@link FsyncPolicy#INTERVAL}, at least 1
  * @param segmentBytes the size at which the log starts a new segment
@@ -31,7 +30,7 @@ public record StorageSettings(
         String nodeId,
         String clusterName,
         Build build,
-        Supplier<ConflictPolicy> conflicts,
+        ConflictSource conflicts,
         FsyncPolicy fsync,
         long fsyncIntervalMillis,
         long segmentBytes,
@@ -63,7 +62,7 @@ public record StorageSettings(
 
     /** How concurrent writes are reconciled. */
     public ConflictPolicy policy() {
-        return conflicts.get();
+        return conflicts.policy();
     }
 
     /** Returns a copy of these settings with another engine. */

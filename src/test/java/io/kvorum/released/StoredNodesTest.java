@@ -1,5 +1,7 @@
 package io.kvorum.released;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.TestNodes;
 import java.io.IOException;
@@ -7,7 +9,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -28,8 +29,7 @@ class StoredNodesTest {
 
     /** All of the latest release, and a killed cluster of each older one. The other tests here open their single nodes. */
     private static boolean isUsual(StoredNodes stored) {
-        return stored.build() == Collections.max(List.of(Release.values()))
-                || (stored.nodes() == 3 && stored.killed() && !stored.onDisk());
+        return stored.build() == Release.LAST || (stored.nodes() == 3 && stored.killed() && !stored.onDisk());
     }
 
     private static Stream<StoredNodes> usualVariants() {
@@ -99,6 +99,8 @@ class StoredNodesTest {
         SampleKeys keys = stored.build().keys();
         List<String> settings = new ArrayList<>(keys.settings());
         settings.add("quorum.n=" + stored.nodes());
+        // Only a cluster with siblings has had to name its policy.
+        settings.remove("conflicts=lww");
         if (stored.onDisk()) {
             settings.add("storage.engine=disk");
         }
@@ -114,6 +116,8 @@ class StoredNodesTest {
             if (stored.build().knowsLevel6()) {
                 StoredNodes.SETS.forEach(set -> WritesWithIds.assertNotAppliedAgain(set, apis.get(apis.size() - 1)));
             }
+            apis.forEach(
+                    api -> assertThat(api.getPath("/metrics").text()).containsPattern("\nkvorum_cluster_level [89]"));
             keys.write("today: ", apis);
             keys.assertFound("today: ", apis.get(0));
         }

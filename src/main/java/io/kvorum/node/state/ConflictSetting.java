@@ -4,6 +4,7 @@ import io.kvorum.cluster.MemberEntry;
 import io.kvorum.cluster.StatedConflicts;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
+import io.kvorum.storage.ConflictSource;
 import io.kvorum.version.ConflictPolicy;
 import java.io.IOException;
 import java.util.Map;
@@ -16,10 +17,11 @@ import org.slf4j.LoggerFactory;
  * what an empty node adopts from its cluster. It is final before the node takes its first record. Readable from any
  * thread.
  */
-public final class ConflictSetting {
+public final class ConflictSetting implements ConflictSource {
     private static final Logger LOG = LoggerFactory.getLogger(ConflictSetting.class);
 
     private volatile KvorumConfig config;
+    private volatile boolean isAssumed;
 
     public ConflictSetting(KvorumConfig configured) {
         this.config = configured;
@@ -30,13 +32,22 @@ public final class ConflictSetting {
         return config;
     }
 
+    @Override
     public ConflictPolicy policy() {
         return config.conflicts();
     }
 
+    @Override
+    public boolean isAssumed() {
+        return isAssumed;
+    }
+
     /** Applies what the directory records. Call this before recovery, which merges records by the policy. Blocks. */
     public void read(StateDirectory directory) throws IOException {
-        if (!directory.exists(StateFile.SIBLINGS) && !listStatesSiblings(directory)) {
+        Topology list = directory.peek(StateFile.TOPOLOGY).orElse(Topology.NONE);
+        if (!directory.exists(StateFile.SIBLINGS) && !statesSiblings(list)) {
+            isAssumed = !config.isConflictsGiven()
+                    && !list.attributesOf(config.node().id()).containsKey(MemberEntry.CONFLICTS);
             return;
         }
         if (!config.isConflictsGiven()) {
@@ -49,10 +60,9 @@ public final class ConflictSetting {
     }
 
     /** A missing file alone must not select {@code lww}, which would drop the siblings on all replicas. */
-    private boolean listStatesSiblings(StateDirectory directory) throws IOException {
-        return directory
-                .peek(StateFile.TOPOLOGY)
-                .flatMap(list -> StatedConflicts.of(list).toResume(config.node().id()))
+    private boolean statesSiblings(Topology list) {
+        return StatedConflicts.of(list)
+                .toResume(config.node().id())
                 .filter(ConflictPolicy.SIBLINGS::equals)
                 .isPresent();
     }

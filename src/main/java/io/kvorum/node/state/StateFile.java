@@ -72,7 +72,7 @@ public record StateFile<T>(
             "The node will use quorum.n and cluster.vnodes from its configuration. Without quorum.n, it keeps its former N");
 
     /** Exists while the node keeps siblings. Its content is only for people, so no damage can make a node drop them. */
-    static final StateFile<ConflictPolicy> SIBLINGS = dispensable(
+    public static final StateFile<ConflictPolicy> SIBLINGS = dispensable(
             "siblings.json",
             policy -> new SealedJson().put("conflicts", policy.configName()).seal(),
             content -> ConflictPolicy.SIBLINGS,

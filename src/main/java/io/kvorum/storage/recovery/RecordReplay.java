@@ -20,6 +20,7 @@ final class RecordReplay {
 
     private final Supplier<Store> store;
     private final StorageSettings settings;
+    private final SiblingSearch siblings;
     /** Null if the directory has none. */
     private final Identity identity;
     /** The identity's actor as encoded in record lines. Empty without an identity, which matches no line. */
@@ -37,7 +38,8 @@ final class RecordReplay {
     private HybridTimestamp maxTimestamp = HybridTimestamp.ZERO;
 
     /** @param store creates the store when it is first called */
-    RecordReplay(Supplier<Store> store, StorageSettings settings, Identity identityOrNull) {
+    RecordReplay(Supplier<Store> store, StorageSettings settings, Identity identityOrNull, SiblingSearch siblings) {
+        this.siblings = siblings;
         this.store = store;
         this.settings = settings;
         this.identity = identityOrNull;
@@ -95,6 +97,7 @@ final class RecordReplay {
     }
 
     private void note(Record record) {
+        siblings.check(record);
         maxTimestamp = maxTimestamp.max(record.versioned().maxTimestamp());
         if (identity != null) {
             maxOwnCounter = Math.max(maxOwnCounter, record.versioned().context().get(identity.actor()));

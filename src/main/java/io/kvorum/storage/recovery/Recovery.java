@@ -61,6 +61,7 @@ public final class Recovery {
 
     private boolean prepared;
     private RecordReplay records;
+    private SiblingSearch siblings;
     private StartingStore starting;
 
     /** The level that the snapshot states. */
@@ -149,6 +150,8 @@ public final class Recovery {
         } else if (starting.isReading()) {
             file = starting.step();
             records.endStep();
+        } else if (siblings.awaitsTable() && store() instanceof DiskStore) {
+            siblings.step(store(), clock.wallMillis());
         } else if (log.isReading()) {
             file = log.step(STEP_BYTES);
             records.endStep();
@@ -208,7 +211,8 @@ public final class Recovery {
         boolean hasSnapshot = disk.exists(SnapshotWriter.FILE);
         metadata.read(hasSnapshot || hasLog);
         Identity identity = metadata.identity();
-        records = new RecordReplay(this::store, settings, identity);
+        siblings = new SiblingSearch(settings, identity);
+        records = new RecordReplay(this::store, settings, identity, siblings);
         starting = new StartingStore(
                 ports, settings, skips, identity == null ? "" : identity.actor(), records::tableRecord);
         if (hasSnapshot) {

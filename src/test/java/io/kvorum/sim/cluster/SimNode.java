@@ -371,7 +371,7 @@ public final class SimNode {
     }
 
     private StorageSettings storageSettings(ConflictSetting conflicts, boolean salvage) {
-        StorageSettings base = NodeOptions.storage(config, conflicts::policy, salvage);
+        StorageSettings base = NodeOptions.storage(config, conflicts, salvage);
         return new StorageSettings(
                 base.nodeId(),
                 base.clusterName(),

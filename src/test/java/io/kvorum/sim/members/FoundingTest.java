@@ -112,7 +112,8 @@ class FoundingTest {
         script.crash(3);
         script.node(3).installBuild(SimBuild.TODAY);
         script.start(3);
-        script.awaitVoters(1, 2, 3);
+
         script.await("the record at node3", () -> script.node(3).storedRecord("session") != null);
+        assertThat(reachableFrom(1)).containsExactly("node1", "node2", "node3");
     }
 }

@@ -32,16 +32,22 @@ class LevelSchedulesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"RELEASED", "HELD"})
-    void node_that_restarted_and_never_hears_of_its_removal_hands_over_its_keys(SimBuild older) {
+    void node_that_restarted_and_missed_its_removal_hands_over_its_keys_once_it_is_upgraded(SimBuild older) {
         writeOnlyAtNode4(older);
         script.drop("4>. .*|.>4 .*");
         script.crash(4);
         script.start(4);
         removeNode4();
         script.drop("");
+        script.advance(5_000);
+        // Only a member whose list it knows can vouch for its files, and the members refuse it their list.
+        assertThat(script.node(1).process().isReceiving()).isTrue();
+
+        script.crash(4);
+        script.node(4).installBuild(SimBuild.TODAY);
+        script.start(4);
 
         assertKeyArrives();
-        assertThat(script.node(4).process().topology().isMember("node4")).isTrue();
     }
 
     private void writeOnlyAtNode4(SimBuild build) {
