@@ -114,6 +114,8 @@ class Acquisition:
         try:
             await self._take_steps(deadline, since=self._place.enter() if self._place else now())
         finally:
+            # Its traceback would keep the caller's frames alive, and with them the lock's object.
+            self._error = None
             if self._place:
                 self._place.leave(is_served=self._plan.state is State.ACQUIRED)
 
@@ -165,7 +167,7 @@ class Acquisition:
         times_out_at = now() + timeout
         # A step that completes an attempt belongs to the call that was admitted for its beginning.
         is_admitted = not step.is_blind and (self._follows_insert or step.do != "read")
-        self._follows_insert = step.do == "insert"
+        self._follows_insert = False
         try:
             send = partial(self._send, step, since, timeout)
             answer = await self._session.admit(send, is_urgent=is_admitted)
@@ -185,6 +187,7 @@ class Acquisition:
         return answer
 
     async def _send(self, step: Step, since: float, timeout: float) -> Answer:
+        self._follows_insert = step.do == "insert"
         answer = await (self._look() if step.do == "read" else self._write(step, since, timeout))
         if self._place and self._key.etag and self._session.is_closed:
             # close() waits for this step, but not for the work under a lock.

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from conftest import LONG, Connect, Mock, MockNode, Step, problem, until
 
-from kvorum import AsyncKvorum, Kvorum, KvorumError, LockHeldError, RejectedError
+from kvorum import AsyncKvorum, Kvorum, KvorumError, LockHeldError, RejectedError, UnavailableError
 from kvorum._fairness import LockPlace
 
 QUEUED = problem(412, "precondition_failed", queued=True)
@@ -138,6 +138,17 @@ def test_waiters_for_more_locks_than_connections_take_turns_in_the_queue(
     node.stored = {f"lock:{name}": HELD for name in "abc"}
     asyncio.run(main())
     assert max(queue for queue, _ in node.waits) <= 250
+
+
+def test_a_lock_that_finds_the_wait_queue_full_sends_nothing(mock: Mock) -> None:
+    answered = threading.Event()
+    node: MockNode = mock(lambda: (node.items[-1]["key"] != "k" or answered.wait()) and "store")
+    with Kvorum(node.url, timeout=LONG, connections=1, wait_queue=0) as kv:
+        threading.Thread(target=kv.get, args=["k"], daemon=True).start()
+        until(lambda: node.items)
+        pytest.raises(UnavailableError, kv.lock, "report", max_wait=1.1).match("too many calls")
+        answered.set()
+    assert {item["key"] for item in node.items} == {"k"}
 
 
 def test_a_queued_insert_holds_up_no_call_and_is_not_hedged(mock: Mock) -> None:
