@@ -3,6 +3,7 @@ package io.kvorum.access;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.request.Operation;
+import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.version.ConflictPolicy;
@@ -55,11 +56,12 @@ public record Caller(Kind kind, String name, Rights rights) {
      * @param conflicts the conflict policy. With siblings, the response to any write shows them
      */
     public void requireSight(String key, RequestOptions options, ConflictPolicy conflicts) {
-        if (!rights.mayRead(key)
-                && (conflicts == ConflictPolicy.SIBLINGS
-                        || WriteRequest.returnsValue(options)
-                        || WriteRequest.needsPaxos(options))) {
-            String writes = WriteRequest.needsPaxos(options)
+        if (rights.mayRead(key)) {
+            return;
+        }
+        boolean isConditional = WriteRequest.needsPaxos(options) || options.contains(RequestFields.ABSENT_SINCE);
+        if (isConditional || conflicts == ConflictPolicy.SIBLINGS || WriteRequest.returnsValue(options)) {
+            String writes = isConditional
                     ? "Conditional and atomic writes"
                     : conflicts == ConflictPolicy.SIBLINGS
                             ? "Writes that keep conflicting values (siblings)"

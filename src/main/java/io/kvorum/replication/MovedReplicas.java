@@ -84,7 +84,7 @@ final class MovedReplicas {
 
     /** Whether a Paxos round may complete the write; see {@link WriteCoordination#leftToPaxos}. */
     boolean isLeftToPaxos() {
-        return keyReserved && !request.isRewrite();
+        return keyReserved && !request.isBackdated();
     }
 
     private void onAck(String node) {

@@ -97,10 +97,10 @@ final class WriteCoordination {
 
     /**
      * The write as it was sent, if a replica refused it because the key is reserved and a Paxos round may complete it;
-     * otherwise empty. Paxos never completes a TTL change, because that would restore the value that the change read.
+     * otherwise empty. Paxos never completes a backdated write, which would then replace writes that it must lose to.
      */
     Optional<Sibling> leftToPaxos() {
-        return keyReserved && !request.isRewrite()
+        return keyReserved && !request.isBackdated()
                 ? Optional.ofNullable(minted.record().versioned().last())
                 : Optional.empty();
     }

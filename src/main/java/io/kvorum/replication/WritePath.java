@@ -127,6 +127,7 @@ final class WritePath {
      *   <li>Any other write is forwarded too if this node is not a replica.
      *   <li>{@code ttl=keep} under siblings reads the expiry first.
      *   <li>An expiry change reads the value first, and is proposed if the key turns out to be reserved.
+     *   <li>A put with {@code absentSince} reads first too ({@link AbsentSince}).
      *   <li>A retry of a plain write first stores a barrier on a majority ({@link PlainWriteRetry}).
      *   <li>A plain put or delete goes to the replicas. Under siblings, a delete without a context reads first.
      * </ol>
@@ -138,7 +139,8 @@ final class WritePath {
                 asOf, request.key(), Layout.required(request.w(), QuorumSpec::w), FailureCode.WRITE_QUORUM_UNAVAILABLE);
         PreferenceList replicas = new PreferenceList(quorum.replicas());
         checks.requireTimeLeft(request.deadlineNanos());
-        if (request.needsPaxos() || (request.keepsExpiry() && settings.policy() == ConflictPolicy.LWW)) {
+        if ((request.needsPaxos() && !request.isIfAbsentSince())
+                || (request.keepsExpiry() && settings.policy() == ConflictPolicy.LWW)) {
             paxos.requirePossible();
             boolean forwards = !replicas.contains(settings.self())
                     && !request.forwarded()
@@ -159,12 +161,25 @@ final class WritePath {
                             ? paxos.write(request, replicas)
                             : replicate(withCurrentValue(requireOpenWindow(request), current), quorum, asOf));
         }
+        if (request.isIfAbsentSince()) {
+            return readCurrent(request).compose(current -> putIfAbsent(request, current, quorum, asOf));
+        }
         if (request.timestampWindow().isExact()) {
             return retry(request, replicas, asOf);
         }
         return settings.policy() == ConflictPolicy.SIBLINGS && request.isBlindDelete()
                 ? withCurrentContext(request).compose(delete -> replicate(delete, quorum, asOf))
                 : replicate(request, quorum, asOf);
+    }
+
+    private Future<WriteAnswer> putIfAbsent(WriteRequest put, ReadAnswer current, Quorum quorum, Layout asOf) {
+        AbsentSince.require(put, current);
+        if (put.needsPaxos() || settings.needsPaxos(current.versioned())) {
+            return paxos.write(put.forRound(), new PreferenceList(quorum.replicas()));
+        }
+        long nowMillis = ports.clock().fastestMillis();
+        return replicate(
+                AbsentSince.backdated(put, current.versioned(), nowMillis, settings.retention()), quorum, asOf);
     }
 
     /**
@@ -234,7 +249,8 @@ final class WritePath {
         }
         return request.changesExpiry()
                 ? "Cannot change the expiry because the key's current value could not be read. "
-                : "Cannot delete the key because its current value could not be read. ";
+                : "Cannot " + (request.isDelete() ? "delete" : "write")
+                        + " the key because its current value could not be read. ";
     }
 
     /** Turns an expiry change into a write of the key's value. Throws if there is no value, or several. */
@@ -266,7 +282,7 @@ final class WritePath {
     private Future<WriteAnswer> recoverWrite(
             WriteRequest request, WriteCoordination write, PreferenceList replicas, Layout asOf, Throwable failure) {
         if (ReplicaFailures.isReserved(failure)) {
-            return paxos.write(request.withoutCurrentValue(), replicas);
+            return paxos.write(request.forRound(), replicas);
         }
         Optional<Sibling> sent = write.leftToPaxos();
         if (sent.isPresent()) {

@@ -36,6 +36,9 @@ final class RestoreMutants {
             Mutant.of("resume-drops-siblings", "`--missing-only --resume` takes a key with any value for restored.")
                     .in("cli/backup/RestoreCommand.java", "resume ? Mode.MISSING_VALUES : ", "")
                     .caughtByTest(REPEATED, WHY),
+            Mutant.of("restore-beats-a-concurrent-write", "A put with `absentSince` takes the current time.")
+                    .in("replication/AbsentSince.java", "nowMillis - retention.maxSkewMillis()", "nowMillis")
+                    .caughtByTest("sim.paxos.AbsentSinceSchedulesTest", WHY),
             Mutant.of("restore-spans-two-clusters", "A command writes to two clusters that have the same name.")
                     .in("cli/command/CheckedServers.java", " || differ(id, other.id)", "")
                     .caughtByTest("cli.command.CheckedServersTest", WHY),

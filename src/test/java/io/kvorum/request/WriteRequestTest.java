@@ -75,6 +75,6 @@ class WriteRequestTest {
         assertThat(rewrite.value()).isEqualTo(VALUE);
         assertThat(rewrite.rewrittenDot()).isEqualTo(dot);
         assertThat(rewrite.context()).isEqualTo(ContextToken.of(state));
-        assertThat(rewrite.withoutCurrentValue()).isEqualTo(change);
+        assertThat(rewrite.forRound()).isEqualTo(change);
     }
 }

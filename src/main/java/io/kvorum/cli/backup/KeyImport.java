@@ -32,17 +32,18 @@ public final class KeyImport {
         return formatKeyCount(run.keys())
                 + formatPrefix(prefix)
                 + (run.existing() == 0 ? "" : ", kept " + run.existing() + " already in the cluster")
+                + (run.deleted() == 0 ? "" : ", skipped " + run.deleted() + " deleted during the restore")
                 + (run.expired() == 0 ? "" : ", skipped " + formatExpiredCount(run.expired()));
     }
 
     /** Summarizes what a restore would do, given the counts of its dry run. */
     static String dryRunSummary(ImportRun run, String prefix, boolean missingOnly) {
-        String existing = missingOnly
-                ? ", keep " + run.existing() + " already in the cluster"
-                : " (overwriting " + run.existing() + " already in the cluster)";
-        return "would restore " + formatKeyCount(run.keys() + (missingOnly ? 0 : run.existing()))
+        long kept = missingOnly ? run.existing() : run.leases();
+        long overwritten = run.existing() - kept;
+        return "would restore " + formatKeyCount(run.keys() + overwritten)
                 + formatPrefix(prefix)
-                + (run.existing() == 0 ? "" : existing)
+                + (overwritten == 0 ? "" : " (overwriting " + overwritten + " already in the cluster)")
+                + (kept == 0 ? "" : ", keep " + kept + " already in the cluster")
                 + (run.expired() == 0 ? "" : " and skip " + formatExpiredCount(run.expired()));
     }
 
@@ -103,6 +104,10 @@ public final class KeyImport {
     static void finish(ImportRun run, Mode mode, Items items, Progress progress) {
         progress.done();
         items.warnings().forEach(progress::warn);
+        if (run.reserved() > 0) {
+            progress.warn("reserved " + formatKeyCount(run.reserved()) + " with conditional writes, because some nodes"
+                    + " run 0.10.0. Reading or writing those keys requires a majority of replicas");
+        }
         if (run.refused() > 0) {
             throw new CliException(
                     Exit.ERROR,

@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
         name = "restore",
         description = "Restore keys from a backup or a set-aside file into a running cluster.",
         exitCodeList = {
-            "0:all requested keys were written (expired keys are skipped)",
+            "0:all requested keys were written, kept or skipped",
             "1:the backup is corrupt or unreadable, no suitable backup was found in the directory, or some"
                     + " keys were rejected",
             ExitStatusHelp.USAGE,
@@ -50,7 +50,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "%nFiles are verified before the restore starts; corrupt or altered files are",
             "rejected. Standard input is verified line by line during the restore. Expired",
-            "values are skipped.",
+            "values are skipped. Without --overwrite, a key that is written or deleted",
+            "during the restore stays as it is.",
             "%nA set-aside file holds values that a node removed from outdated data. Most were",
             "deleted on purpose, so list them with --dry-run first. Restoring such a file",
             "never replaces a value, and skips corrupt lines.",
@@ -68,14 +69,11 @@ public final class RestoreCommand extends ClientCommand {
 
     @Option(
             names = "--overwrite",
-            description = "Restore into a non-empty cluster, replacing existing values. Keys not in the backup are"
-                    + " kept.")
+            description = "Restore into a non-empty cluster, replacing existing values. Keeps locks, finished"
+                    + " idempotency keys that the backup has as running, and keys that are not in the backup.")
     private boolean overwrite;
 
-    @Option(
-            names = "--missing-only",
-            description = "Restore only missing keys, using conditional writes. Afterwards, reading or writing those"
-                    + " keys requires a majority of replicas, even if the read or write quorum is lower.")
+    @Option(names = "--missing-only", description = "Restore into a non-empty cluster, keeping existing values.")
     private boolean missingOnly;
 
     @Option(
@@ -167,7 +165,7 @@ public final class RestoreCommand extends ClientCommand {
                             ? "--resume needs the name of the backup, because a newer one may have been added to the"
                                     + " directory meanwhile. \"kvorum backups list\" shows the names"
                             : "--resume reads the backup more than once, so it needs a file. To repeat a restore from"
-                                    + " a pipe, use --overwrite");
+                                    + " a pipe, use --missing-only");
         }
     }
 
@@ -324,7 +322,7 @@ public final class RestoreCommand extends ClientCommand {
                 FailureCode.FORBIDDEN.code(),
                 "Cannot check that the cluster " + state + ", because this account can read only some keys."
                         + " Nothing was written. Use an account with access to all keys, or a narrower --prefix."
-                        + " To skip the check, add --overwrite");
+                        + " To skip the check, add --missing-only or --overwrite");
     }
 
     private String howToResume(String source) {
@@ -333,15 +331,16 @@ public final class RestoreCommand extends ClientCommand {
             return again + (source.equals(file) ? "" : " for " + source) + (resume ? "" : " with --resume");
         }
         return again
-                + (missingOnly
-                        ? "; it will start over and skip keys that already exist"
-                        : " with --overwrite; it will start over from the first key");
+                + (overwrite
+                        ? "; it will start over from the first key"
+                        : (missingOnly ? "" : " with --missing-only")
+                                + "; it will start over and skip keys that already exist");
     }
 
     private static String coverage(ImportRun run, BackupReader backup, String scope) {
         if (backup.isIncomplete()) {
             return " (the backup is partial, so some keys may be missing)";
         }
-        return scope.isEmpty() && run.expired() + run.existing() == 0 ? ", the entire backup" : "";
+        return scope.isEmpty() && run.expired() + run.existing() + run.deleted() == 0 ? ", the entire backup" : "";
     }
 }

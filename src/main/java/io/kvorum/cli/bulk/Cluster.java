@@ -27,6 +27,9 @@ public interface Cluster {
      */
     Supplier<List<String>> batch(List<String> puts);
 
+    /** When the command began, in milliseconds since 1970 by the cluster's clock. The first call waits for a node. */
+    long beganMillis();
+
     /** Sleeps before a retry. */
     void rest(long millis);
 

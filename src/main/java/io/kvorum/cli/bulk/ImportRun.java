@@ -5,6 +5,7 @@ import io.kvorum.cli.entry.Items;
 import io.kvorum.cli.entry.Pace;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.port.Clock;
+import io.kvorum.request.RequestFields;
 import io.kvorum.version.ConflictPolicy;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -24,6 +25,8 @@ import java.util.function.Supplier;
  * <p>Expired values are skipped, because writing one would delete the key's current value.
  */
 public final class ImportRun {
+    private static final String ABSENT_SINCE = RequestFields.ABSENT_SINCE.name();
+
     private final Cluster cluster;
     private final Report report;
     private final Clock clock;
@@ -41,6 +44,9 @@ public final class ImportRun {
     private long refused;
     private long expired;
     private long existing;
+    private long leases;
+    private long deleted;
+    private long reserved;
     private long unfinished;
     private long incomplete;
     /** Null until a response has revealed it. */
@@ -50,21 +56,25 @@ public final class ImportRun {
     public enum Mode {
         /** Plain writes. If the cluster keeps siblings, the new value is added to the old ones. */
         PUT,
-        /** Like {@link #PUT}, but removes the tombstones that a deleted key would keep as siblings. */
+        /** Like {@link #MISSING_VALUES}, but a key that an interrupted run has restored counts as written. */
         INTO_EMPTY,
-        /** Replaces siblings too. */
+        /** Replaces siblings too. A {@linkplain Item.Entry#isLease lease} is written only if its key has no value. */
         OVERWRITE,
-        /** Writes only keys that have no value. */
+        /** Writes only keys that have no value, and were not deleted since the command began. */
         MISSING_ONLY,
         /** Like {@link #MISSING_ONLY}, but also completes a key that has only some of its siblings. */
         MISSING_VALUES,
-        /** Like {@link #MISSING_ONLY}, but if the cluster keeps siblings, the new value is added to the old ones. */
+        /** Writes only keys that have no value, unless the cluster keeps siblings. There the new value is added to the old ones. */
         AS_SIBLINGS,
         /** Writes nothing, and counts as {@link #MISSING_ONLY} would. */
         DRY_RUN;
 
         private boolean skipsExistingKeys() {
             return this == MISSING_ONLY || this == MISSING_VALUES;
+        }
+
+        private boolean undoesNothing() {
+            return this == INTO_EMPTY || skipsExistingKeys();
         }
     }
 
@@ -124,6 +134,21 @@ public final class ImportRun {
         return existing;
     }
 
+    /** How many of the {@linkplain #existing existing} keys were looked up for a {@linkplain Item.Entry#isLease lease}. */
+    public long leases() {
+        return leases;
+    }
+
+    /** The number of keys left alone because they were deleted after the command began. */
+    public long deleted() {
+        return deleted;
+    }
+
+    /** The number of keys that took a conditional write only because a node does not know {@code absentSince}. */
+    public long reserved() {
+        return reserved;
+    }
+
     /** How many of the {@linkplain #existing existing} keys have only some of their siblings. */
     public long incomplete() {
         return incomplete;
@@ -136,7 +161,7 @@ public final class ImportRun {
 
     /** Whether the file held nothing at all. */
     public boolean foundNothing() {
-        return keys + refused + expired + existing == 0;
+        return keys + refused + expired + existing + deleted == 0;
     }
 
     /**
@@ -172,36 +197,87 @@ public final class ImportRun {
 
     /** Returns the next batch, which is read meanwhile. */
     private List<Item.Entry> write(List<Item.Entry> batch, Items items) {
-        boolean readsFirst = mode.skipsExistingKeys() || mode == Mode.DRY_RUN;
-        List<String> requests = readsFirst ? RetryingBatches.gets(batch) : RetryingBatches.puts(batch);
-        Supplier<List<String>> coming = cluster.batch(requests);
+        List<Item.Entry> sent = mode == Mode.OVERWRITE
+                ? batch.stream().filter(entry -> !entry.isLease()).toList()
+                : batch;
+        List<String> requests = requests(sent);
+        Supplier<List<String>> coming = requests.isEmpty() ? List::of : cluster.batch(requests);
         List<Item.Entry> next = read(items);
         List<ItemResponse> outcomes = batches.outcomes(requests, coming);
         if (mode == Mode.DRY_RUN) {
-            keys += missing(batch, outcomes).size();
-        } else if (readsFirst) {
-            create(missing(batch, outcomes));
+            keys += missing(sent, outcomes).size();
+        } else if (mode.undoesNothing()) {
+            List<Item.Entry> left = missing(undecided(sent, outcomes));
+            long before = keys;
+            create(left);
+            reserved += policy == ConflictPolicy.SIBLINGS ? 0 : keys - before;
         } else {
-            replace(judge(batch, outcomes, mode));
+            replace(judge(sent, outcomes, mode));
+            if (sent.size() < batch.size()) {
+                create(missing(batch.stream().filter(Item.Entry::isLease).toList()));
+            }
         }
         return next;
     }
 
+    private List<String> requests(List<Item.Entry> entries) {
+        if (mode.undoesNothing()) {
+            return RetryingBatches.newestPuts(entries, "\"" + ABSENT_SINCE + "\":\"" + beganMillis() + "\"");
+        }
+        return mode == Mode.DRY_RUN ? RetryingBatches.gets(entries) : RetryingBatches.puts(entries);
+    }
+
+    private long beganMillis() {
+        Supplier<Long> began = cluster::beganMillis;
+        return patience.ask(() -> began, began);
+    }
+
+    /** Counts the outcomes of puts with {@code absentSince}, and returns the entries whose keys must be read to go on. */
+    private List<Item.Entry> undecided(List<Item.Entry> batch, List<ItemResponse> outcomes) {
+        List<Item.Entry> undecided = new ArrayList<>();
+        List<Item.Entry> withSiblings = new ArrayList<>();
+        for (int i = 0; i < batch.size(); i++) {
+            Item.Entry entry = batch.get(i);
+            ItemResponse outcome = outcomes.get(i);
+            if (outcome.succeeded() && entry.puts().size() > 1 && keepsSiblings(entry)) {
+                withSiblings.add(entry);
+            } else if (outcome.succeeded()) {
+                countWritten(entry, 1);
+            } else if (outcome.namesOneValue() && entry.puts().size() == 1) {
+                existing++;
+            } else if (outcome.is(FailureCode.PRECONDITION_FAILED) || outcome.rejects(ABSENT_SINCE)) {
+                undecided.add(entry);
+            } else {
+                refuse(entry, outcome.reason());
+            }
+        }
+        put(withSiblings);
+        return undecided;
+    }
+
     /** Keys are read first because a conditional write reserves its key even when it fails. */
+    private List<Item.Entry> missing(List<Item.Entry> entries) {
+        return missing(entries, batches.send(RetryingBatches.gets(entries)));
+    }
+
     private List<Item.Entry> missing(List<Item.Entry> batch, List<ItemResponse> reads) {
         List<Item.Entry> missing = new ArrayList<>();
+        boolean completes = mode == Mode.INTO_EMPTY || mode == Mode.MISSING_VALUES;
         for (int i = 0; i < batch.size(); i++) {
             Item.Entry entry = batch.get(i);
             ItemResponse read = reads.get(i);
-            if (read.is(FailureCode.NOT_FOUND)) {
+            if (read.is(FailureCode.NOT_FOUND) && mode.undoesNothing() && read.isNewer(entry.key(), beganMillis())) {
+                deleted++;
+            } else if (read.is(FailureCode.NOT_FOUND)) {
                 missing.add(entry);
                 lookups.found(entry.key(), false);
             } else if (!read.succeeded() && read.siblings() < 2) {
                 refuse(entry, read.reason());
-            } else if (mode == Mode.MISSING_VALUES && lacksSiblings(entry, read)) {
+            } else if (completes && (lacksSiblings(entry, read) || read.showsDuplicatesOf(entry))) {
                 missing.add(entry);
             } else {
                 existing++;
+                leases += entry.isLease() ? 1 : 0;
                 incomplete += mode == Mode.MISSING_ONLY && lacksSiblings(entry, read) ? 1 : 0;
                 lookups.found(entry.key(), true);
             }
@@ -211,9 +287,11 @@ public final class ImportRun {
 
     /** Whether the key has only some of the entry's values, in a cluster that could keep them all. */
     private boolean lacksSiblings(Item.Entry entry, ItemResponse read) {
-        if (entry.puts().size() == 1 || !read.showsOnlySomeOf(entry)) {
-            return false;
-        }
+        return entry.puts().size() > 1 && read.showsOnlySomeOf(entry) && keepsSiblings(entry);
+    }
+
+    /** Asks with the entry's key, unless a response has revealed the cluster's policy already. */
+    private boolean keepsSiblings(Item.Entry entry) {
         if (policy == null) {
             ItemResponse probe = batches.send(RetryingBatches.linearizableGets(List.of(entry)))
                     .get(0);
@@ -232,10 +310,7 @@ public final class ImportRun {
 
     /** Returns the entries whose condition the cluster refused because it keeps siblings. */
     private List<Item.Entry> createIfAbsent(List<Item.Entry> missing) {
-        List<ItemResponse> outcomes = batches.send(missing.stream()
-                .map(entry -> entry.puts().get(entry.puts().size() - 1))
-                .map(newest -> "{\"ifNoneMatch\":\"*\"," + newest.substring(1))
-                .toList());
+        List<ItemResponse> outcomes = batches.send(RetryingBatches.newestPuts(missing, "\"ifNoneMatch\":\"*\""));
         List<Item.Entry> plain = new ArrayList<>();
         for (int i = 0; i < missing.size(); i++) {
             ItemResponse outcome = outcomes.get(i);
@@ -332,12 +407,9 @@ public final class ImportRun {
                     .orElse(null);
             // After a retry, the last write in the list may not be the last that ran.
             ItemResponse fullest = Collections.max(own, Comparator.comparingInt(ItemResponse::siblings));
-            int values = entry.distinctValues();
             if (failed != null) {
                 refuse(entry, reason(entry, failed));
-            } else if (fullest.siblings() > values
-                    && (rule == Mode.OVERWRITE
-                            || (rule == Mode.INTO_EMPTY && own.stream().allMatch(one -> one.values() <= values)))) {
+            } else if (rule == Mode.OVERWRITE && fullest.siblings() > entry.distinctValues()) {
                 toReplace.put(entry, fullest.context());
             } else {
                 countWritten(entry, fullest.siblings());

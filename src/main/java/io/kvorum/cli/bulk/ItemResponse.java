@@ -6,9 +6,12 @@ import io.kvorum.cli.entry.RawJson;
 import io.kvorum.cli.entry.RawJson.NotReadable;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.version.ContextToken;
+import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.MalformedRecordException;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -59,9 +62,21 @@ record ItemResponse(String code, String detail, int siblings, String json) {
         return RawJson.string(RawJson.textOfMember(json, "context"));
     }
 
-    /** How many of the siblings are not tombstones. */
-    int values() {
-        return siblings == 1 ? 1 : EntryForm.putsOfResponse(json).size();
+    /** Whether the node has rejected the request because of this field, as one does that does not know the field. */
+    boolean rejects(String field) {
+        return is(FailureCode.INVALID_REQUEST) && detail.contains(field);
+    }
+
+    /** Whether a condition failed because the key has exactly one value. */
+    boolean namesOneValue() {
+        return is(FailureCode.PRECONDITION_FAILED) && RawJson.textOfMember(json, "etag") != null;
+    }
+
+    /** Whether a read has found only values of the entry, and one of them twice. A retry leaves such siblings. */
+    boolean showsDuplicatesOf(Item.Entry entry) {
+        List<String> puts = EntryForm.putsOfResponse(json);
+        Set<Map<String, String>> held = EntryForm.comparable(puts);
+        return held.size() < puts.size() && EntryForm.comparable(entry.puts()).containsAll(held);
     }
 
     /** Whether a read has found at least one of the entry's values, but not all. */
@@ -73,13 +88,22 @@ record ItemResponse(String code, String detail, int siblings, String json) {
 
     /** The timestamp of the key's latest write, as text that sorts by time, or empty. For a delete, only the context has it. */
     String newestTimestamp(String key) {
+        return newest(key).map(HybridTimestamp::toString).orElse("");
+    }
+
+    /** Whether the key's latest write or delete came after this time. */
+    boolean isNewer(String key, long millis) {
+        return newest(key).filter(timestamp -> timestamp.millis() > millis).isPresent();
+    }
+
+    private Optional<HybridTimestamp> newest(String key) {
         String context = RawJson.textOfMember(json, "context");
         try {
             return context == null
-                    ? ""
-                    : ContextToken.decode(key, context).timestamp().toString();
+                    ? Optional.empty()
+                    : Optional.of(ContextToken.decode(key, context).timestamp());
         } catch (MalformedRecordException ofAnotherVersion) {
-            return "";
+            return Optional.empty();
         }
     }
 

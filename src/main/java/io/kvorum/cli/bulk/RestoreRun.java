@@ -126,6 +126,11 @@ public final class RestoreRun {
         }
 
         @Override
+        public long beganMillis() {
+            return any.beganMillis();
+        }
+
+        @Override
         public void rest(long millis) {
             any.rest(millis);
         }

@@ -11,7 +11,7 @@ import java.util.PriorityQueue;
  * The entries of a backup that a cluster already holds.
  *
  * <p>Seeing a value does not prove that a quorum has it: a write that was in flight when the restore stopped may have
- * reached only one replica. Such writes belong to the last round, so they are among the newest by their timestamps. Those
+ * reached only one replica. Such writes belong to the last round, so they are among the newest by their timestamps, and then by their lines. Those
  * are {@linkplain #inDoubt in doubt}, and the rest are finished.
  */
 public final class RestoredEntries {
@@ -21,7 +21,8 @@ public final class RestoredEntries {
     /** One bit for each line from the first restored one on: 12 MB for 100 million keys, and 256 MiB at most. */
     private final BitSet lines = new BitSet();
 
-    private final PriorityQueue<Written> newest = new PriorityQueue<>(Comparator.comparing(Written::timestamp));
+    private final PriorityQueue<Written> newest = new PriorityQueue<>(Comparator.comparing(Written::timestamp)
+            .thenComparingLong(written -> written.entry().line()));
     private long newestWeight;
     private long count;
     private long firstLine;

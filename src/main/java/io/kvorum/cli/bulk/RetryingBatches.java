@@ -20,6 +20,14 @@ final class RetryingBatches {
         return entries.stream().flatMap(entry -> entry.puts().stream()).toList();
     }
 
+    /** @param condition a JSON member to add to the put of each entry's newest value */
+    static List<String> newestPuts(List<Item.Entry> entries, String condition) {
+        return entries.stream()
+                .map(entry -> entry.puts().get(entry.puts().size() - 1))
+                .map(newest -> "{" + condition + "," + newest.substring(1))
+                .toList();
+    }
+
     static List<String> gets(List<Item.Entry> entries) {
         return gets(entries, "");
     }

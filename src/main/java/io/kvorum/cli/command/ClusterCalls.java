@@ -11,9 +11,11 @@ import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.ListOptions;
 import io.kvorum.client.QuorumLevel;
 import io.kvorum.client.RawClient;
+import io.kvorum.port.Clock;
 import io.kvorum.replication.task.Task;
 import io.kvorum.replication.task.TaskKind;
 import io.kvorum.replication.task.Tasks;
+import io.kvorum.runtime.SystemClock;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -30,6 +32,11 @@ public final class ClusterCalls implements Cluster, BackupPages {
 
     private final CommandSession session;
     private final Tasks tasks;
+    private final Clock clock = new SystemClock();
+    private final long beganNanos = clock.nanoTime();
+    /** 0 until a node has told its time. */
+    private long beganMillis;
+
     private KvClientOptions options;
     private RawClient raw;
     private KvClient client;
@@ -177,6 +184,16 @@ public final class ClusterCalls implements Cluster, BackupPages {
         }
     }
 
+    /** A node of 0.10.0 does not tell its time, and a proxy may hide the route. This machine's clock then stands in. */
+    @Override
+    public long beganMillis() {
+        if (beganMillis == 0) {
+            long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - beganNanos);
+            beganMillis = orEmpty(checked(() -> raw.ranges())).getLong("timeMs", clock.wallMillis()) - elapsedMillis;
+        }
+        return beganMillis;
+    }
+
     @Override
     public void rest(long millis) {
         session.await(session.vertx().timer(millis, TimeUnit.MILLISECONDS));
@@ -223,14 +240,19 @@ public final class ClusterCalls implements Cluster, BackupPages {
     }
 
     private Origin origin(Future<JsonObject> coming) {
+        JsonObject ranges = orEmpty(coming);
+        return Origin.of(ranges.getString("cluster"), ranges.getString("clusterId"));
+    }
+
+    /** Waits for the response, and returns an empty one if the request was refused. */
+    private JsonObject orEmpty(Future<JsonObject> coming) {
         try {
-            JsonObject ranges = session.await(coming);
-            return Origin.of(ranges.getString("cluster"), ranges.getString("clusterId"));
+            return session.await(coming);
         } catch (KvClientException e) {
             if (Cluster.isOutage(e)) {
                 throw e;
             }
-            return Origin.UNKNOWN;
+            return new JsonObject();
         }
     }
 }

@@ -210,6 +210,15 @@ public final class EntryForm {
         }
     }
 
+    /** The write's {@code value} as JSON; null if it has bytes instead. */
+    static String valueOrNull(String put) {
+        try {
+            return RawJson.members(put).get("value");
+        } catch (NotReadable e) {
+            throw new IllegalArgumentException("A write must be a JSON object", e);
+        }
+    }
+
     /** Whether the write's value has expired. An unparsable expiry time is left for the node to reject. */
     static boolean hasExpired(String put, long nowMillis) {
         String expires = put.contains("\"expires\"") ? RawJson.textOfMember(put, "expires") : null;

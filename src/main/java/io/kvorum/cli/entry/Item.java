@@ -35,6 +35,19 @@ public sealed interface Item {
             return puts.size() == 1 ? 1 : Set.copyOf(puts).size();
         }
 
+        /**
+         * Whether the entry is a lock, or the claim of a running {@code once}. Either names a holder of the past, which must not displace
+         * today's holder or result.
+         */
+        public boolean isLease() {
+            return key.startsWith("lock:") || puts.stream().anyMatch(Entry::isPendingOnce);
+        }
+
+        private static boolean isPendingOnce(String put) {
+            String value = put.contains("\"once\"") ? EntryForm.valueOrNull(put) : null;
+            return value != null && "pending".equals(RawJson.textOfMember(value, "once"));
+        }
+
         /** The cost of writing the entry, in characters. */
         public long weight() {
             long weight = 0;

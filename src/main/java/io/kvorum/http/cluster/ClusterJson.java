@@ -94,10 +94,10 @@ public final class ClusterJson {
     }
 
     /**
-     * Encodes this node's key ranges as {@code {"ranges","first","cluster","clusterId","address","members"}}: the ranges for which it is a
+     * Encodes this node's key ranges as {@code {"ranges","first","cluster","clusterId","address","members","timeMs"}}: the ranges for which it is a
      * replica, and those for which it is first in the preference list. A node that is not a member has none. The
      * cluster id is included because a backup needs it and has only the right to read. Clients discover the cluster
-     * by the addresses of the members; a node names its own only while it is one.
+     * by the addresses of the members; a node names its own only while it is one. A restore takes its start from the time.
      */
     public static byte[] ranges(ClusterView view) {
         Optional<Member> own = view.members().stream()
@@ -123,6 +123,9 @@ public final class ClusterJson {
                 json.writeString(member.member().address());
             }
             json.writeEndArray();
+            if (view.timeMillis() != 0) {
+                json.writeNumberField("timeMs", view.timeMillis());
+            }
         });
     }
 

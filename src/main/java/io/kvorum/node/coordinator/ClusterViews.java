@@ -52,7 +52,8 @@ public final class ClusterViews {
                 views(topology.joining()),
                 membership.layout(),
                 move.get(),
-                List.copyOf(transfer.awaited()));
+                List.copyOf(transfer.awaited()),
+                clock.fastestMillis());
     }
 
     private List<MemberView> views(List<Member> nodes) {

@@ -149,6 +149,11 @@ public final class BackupJob {
         }
 
         @Override
+        public long beganMillis() {
+            throw new AssertionError("a backup writes nothing");
+        }
+
+        @Override
         public void rest(long millis) {
             rest.accept(millis);
         }

@@ -15,12 +15,14 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,6 +39,8 @@ class RepeatedRestoreTest extends CliTest {
 
     private TestNodes nodes;
     private String backup;
+    /** What the proxy does to the body of each request. */
+    private UnaryOperator<String> rewrite = UnaryOperator.identity();
 
     @BeforeEach
     void prepare() {
@@ -111,7 +115,9 @@ class RepeatedRestoreTest extends CliTest {
                             URI.create(url("")).getPort(),
                             request.method().name(),
                             request.uri(),
-                            body.length() == 0 ? null : body.getBytes(),
+                            body.length() == 0
+                                    ? null
+                                    : rewrite.apply(body.toString()).getBytes(StandardCharsets.UTF_8),
                             "Content-Type",
                             type,
                             "Accept",
@@ -126,6 +132,70 @@ class RepeatedRestoreTest extends CliTest {
         assertThat(hasHappened).as(outcome.err()).isTrue();
         assertThat(outcome.exit()).as(outcome.err()).isZero();
         return outcome;
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "lww, --resume=false, false",
+        "lww, --resume, false",
+        "lww, --missing-only, false",
+        "siblings, --resume=false, false",
+        "lww, --resume=false, true",
+        "siblings, --resume=false, true"
+    })
+    @Tag("medium")
+    void what_happens_to_a_key_before_the_restore_reaches_it_stays(String conflicts, String flag, boolean isOldNode)
+            throws IOException {
+        nodes.with("conflicts=" + conflicts).start(1);
+        List<String> keys = List.of("changed", "deleted", "deleted-before", "expired", "missing");
+        save(keys.stream().map(key -> entry(key, "old")).toList());
+        put("deleted-before", "older");
+        delete("deleted-before");
+        // A node of 0.10.0 rejects the field as it rejects any misspelt one.
+        rewrite = body -> isOldNode ? body.replace("absentSince", "absentSinceX") : body;
+        Runnable application = () -> {
+            put("changed", "new");
+            delete("deleted");
+            put("expired?expires=2001-01-01T00:00:00Z", "new");
+        };
+
+        Outcome restored = interleaved("absentSince", application, "restore", backup, flag);
+
+        assertThat(keys).flatMap(this::values).containsExactly("new", "null", "old", "null", "old");
+        assertThat(restored.out())
+                .isEqualTo("restored 2 keys, kept 1 already in the cluster, skipped 2 deleted during the restore\n");
+        boolean reserves = isOldNode && conflicts.equals("lww");
+        assertThat(restored.err().contains("reserved 2 keys")).isEqualTo(reserves);
+        assertThat(Http.get(nodes.url("node1", "/internal/fetch/missing"))
+                        .body()
+                        .contains("promised"))
+                .isEqualTo(reserves);
+    }
+
+    @Test
+    void overwriting_replaces_no_lock_and_reopens_no_finished_once() throws IOException {
+        nodes.start(1);
+        Map<String, String> saved = Map.of(
+                "lock:free", "{\"holder\":\"old\"}",
+                "lock:held", "{\"holder\":\"old\"}",
+                "once:done", "{\"once\":\"done\",\"id\":\"old\"}",
+                "once:finished", "{\"id\":\"old\",\"once\":\"pending\"}",
+                "once:missing", "{\"once\":\"pending\",\"id\":\"old\"}",
+                "report", "{\"job\":{\"once\":\"pending\",\"id\":\"old\"}}");
+        List<String> keys = saved.keySet().stream().sorted().toList();
+        save(keys.stream()
+                .map(key -> "{\"key\":\"" + key + "\",\"value\":" + saved.get(key) + "}")
+                .toList());
+        List.of("lock:held", "once:done", "once:finished", "report").forEach(key -> put(key, "new"));
+
+        assertThat(kvorum("restore", backup, "--overwrite", "--dry-run").out())
+                .isEqualTo(
+                        "would restore 4 keys (overwriting 2 already in the cluster), keep 2 already in the cluster\n");
+        assertThat(kvorum("restore", backup, "--overwrite").succeeded().out())
+                .isEqualTo("restored 4 keys, kept 2 already in the cluster\n");
+
+        assertThat(keys).filteredOn(key -> values(key).contains("new")).containsExactly("lock:held", "once:finished");
+        assertThat(keys).filteredOn(key -> values(key).get(0).contains("old")).hasSize(4);
     }
 
     @ParameterizedTest

@@ -124,6 +124,11 @@ class RestoreNodesTest extends CliTest {
         }
 
         @Override
+        public long beganMillis() {
+            return real.beganMillis();
+        }
+
+        @Override
         public void rest(long millis) {
             if (downMillis <= 0) {
                 real.rest(100);

@@ -551,7 +551,7 @@ class TransferCommandsTest {
         assertThat(exported("--prefix", "k00010")).asString().contains("meanwhile");
     }
 
-    /** @param meanwhile runs once the restore has found out which keys are missing, and before it writes them */
+    /** @param meanwhile runs once the restore has begun, and before it writes */
     private void restoreMissing(Path backup, Runnable meanwhile) throws IOException {
         Console silent = Console.of(
                 InputStream.nullInputStream(),
@@ -565,11 +565,15 @@ class TransferCommandsTest {
             Cluster overtaken = new Cluster() {
                 @Override
                 public Supplier<List<String>> batch(List<String> items) {
-                    List<String> outcomes = real.batch(items).get();
-                    if (items.get(0).contains("\"get\"")) {
+                    if (items.get(0).contains("absentSince")) {
                         meanwhile.run();
                     }
-                    return () -> outcomes;
+                    return real.batch(items);
+                }
+
+                @Override
+                public long beganMillis() {
+                    return real.beganMillis();
                 }
 
                 @Override

@@ -89,6 +89,11 @@ final class FakeCluster implements Cluster {
     }
 
     @Override
+    public long beganMillis() {
+        return 0;
+    }
+
+    @Override
     public void rest(long millis) {
         rested += millis;
     }

@@ -148,6 +148,11 @@ class RestoreRunTest {
         }
 
         @Override
+        public long beganMillis() {
+            return START_MILLIS;
+        }
+
+        @Override
         public void rest(long millis) {
             downMillis -= millis;
         }
