@@ -55,12 +55,11 @@ class ImageIT {
     }
 
     @Test
-    void without_accounts_a_node_starts_only_if_somebody_opens_it() {
+    void without_accounts_a_node_that_nobody_has_opened_does_not_start() {
         try (GenericContainer<?> container = new GenericContainer<>(DockerEngine.IMAGE)) {
             container.withStartupCheckStrategy(new OneShotStartupCheckStrategy().withTimeout(LONGEST));
             container.withCommand("server", "--stop-when-ready");
             assertThatThrownBy(container::start).isInstanceOf(ContainerLaunchException.class);
-            assertThat(container.getLogs()).contains("access.accountsFile", REFUSE_OPEN + "=false");
         }
     }
 

@@ -105,8 +105,10 @@ class EmbeddedKvorumTest {
         logger.addAppender(log);
         JsonObject peer = new JsonObject().put("id", "other").put("address", "localhost:1");
         JsonObject peers = new JsonObject().put("cluster", new JsonObject().put("peers", new JsonArray().add(peer)));
+        JsonObject oneCopy = JsonObject.of("quorum", JsonObject.of("n", 1));
         try {
-            await(await(EmbeddedKvorum.start(vertx, configOf("inside").with(peers)))
+            await(await(EmbeddedKvorum.start(
+                            vertx, configOf("inside").with(oneCopy).with(peers)))
                     .stop());
         } finally {
             logger.detachAppender(log);
