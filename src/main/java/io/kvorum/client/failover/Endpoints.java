@@ -63,6 +63,14 @@ public final class Endpoints {
      */
     private record Trouble(int failures, long countedNanos, long untilNanos, boolean silent) {}
 
+    /** The order in which calls try endpoints. */
+    private enum Rank {
+        HEALTHY,
+        DISTANT,
+        SICK,
+        UNRESPONSIVE
+    }
+
     public Endpoints(KvClientOptions options, LongSupplier nanoTime) {
         this.configured = options.endpoints().stream()
                 .map(text -> Endpoint.parse(text, options.credentials().impliesTls()))
@@ -157,15 +165,20 @@ public final class Endpoints {
         }
         long now = nanoTime.getAsLong();
         List<Endpoint> order = new ArrayList<>(preferred);
-        order.sort(Comparator.comparingLong(endpoint -> {
-            Trouble trouble = asOfNow.get(endpoint);
-            if (trouble != null) {
-                // Sick endpoints rank equally, so that each key keeps its endpoint when all nodes are sick.
-                return trouble.silent ? restNanos(trouble, now) : -1;
-            }
-            return distant.contains(endpoint) ? -2 : -3;
+        Comparator<Endpoint> byRank = Comparator.comparing(each -> rank(asOfNow.get(each), distant.contains(each)));
+        // Sick endpoints rank equally, so that each key keeps its endpoint when all nodes are sick.
+        order.sort(byRank.thenComparingLong(each -> {
+            Trouble trouble = asOfNow.get(each);
+            return trouble != null && trouble.silent ? remainingNanos(trouble, now) : 0;
         }));
         return order;
+    }
+
+    private static Rank rank(Trouble trouble, boolean isDistant) {
+        if (trouble == null) {
+            return isDistant ? Rank.DISTANT : Rank.HEALTHY;
+        }
+        return trouble.silent ? Rank.UNRESPONSIVE : Rank.SICK;
     }
 
     /** Whether the endpoint is unresponsive: it failed to respond, and nothing has been received from it since. */
@@ -197,26 +210,26 @@ public final class Endpoints {
      * Returns the unhealthy endpoints whose backoff has ended, which the caller should probe. Their backoff restarts,
      * so that no other caller probes them too.
      */
-    List<Endpoint> rested() {
-        return troubled.isEmpty() ? List.of() : restOn();
+    List<Endpoint> dueForProbe() {
+        return troubled.isEmpty() ? List.of() : restartEndedBackoffs();
     }
 
-    private synchronized List<Endpoint> restOn() {
+    private synchronized List<Endpoint> restartEndedBackoffs() {
         long now = nanoTime.getAsLong();
-        List<Endpoint> rested = new ArrayList<>();
+        List<Endpoint> due = new ArrayList<>();
         Map.copyOf(troubled).forEach((endpoint, trouble) -> {
-            if (restNanos(trouble, now) == 0) {
-                rested.add(endpoint);
+            if (remainingNanos(trouble, now) == 0) {
+                due.add(endpoint);
                 put(
                         endpoint,
                         new Trouble(
                                 trouble.failures,
                                 trouble.countedNanos,
-                                now + restNanos(trouble.failures),
+                                now + backoffNanos(trouble.failures),
                                 trouble.silent));
             }
         });
-        return rested;
+        return due;
     }
 
     private void put(Endpoint endpoint, Trouble trouble) {
@@ -226,12 +239,12 @@ public final class Endpoints {
     }
 
     /** Returns the backoff after the given number of consecutive failures. */
-    private long restNanos(int failures) {
+    private long backoffNanos(int failures) {
         long millis = Math.min(backoffMillis << (failures - 1), Math.max(backoffMillis, MAX_BACKOFF_MILLIS));
         return TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
-    private static long restNanos(Trouble trouble, long now) {
+    private static long remainingNanos(Trouble trouble, long now) {
         return Math.max(0, trouble.untilNanos - now);
     }
 
@@ -260,7 +273,7 @@ public final class Endpoints {
         }
         long now = nanoTime.getAsLong();
         Trouble probation = restored.remove(endpoint);
-        Trouble before = probation != null && restNanos(probation, now) > 0 ? probation : troubled.get(endpoint);
+        Trouble before = probation != null && remainingNanos(probation, now) > 0 ? probation : troubled.get(endpoint);
         boolean counts = before == null || begunNanos - before.countedNanos >= 0;
         int earlier = before == null ? 0 : before.failures;
         int failures = counts ? Math.min(earlier + 1, MAX_DOUBLINGS) : earlier;
@@ -269,7 +282,7 @@ public final class Endpoints {
                 new Trouble(
                         failures,
                         counts ? now : before.countedNanos,
-                        now + restNanos(failures),
+                        now + backoffNanos(failures),
                         silent || isSilent(endpoint)));
     }
 

@@ -108,16 +108,16 @@ public final class HealthChecks {
     }
 
     /** Probes the endpoints whose backoff has ended, and restores those that are healthy again. */
-    public void probeRested() {
-        for (Endpoint rested : endpoints.rested()) {
+    public void probeDue() {
+        for (Endpoint due : endpoints.dueForProbe()) {
             long begun = nanoTime.getAsLong();
-            scheduler.soon(() -> probe.send(rested).onComplete(report -> {
+            scheduler.soon(() -> probe.send(due).onComplete(report -> {
                 if (report.succeeded() && report.result().isHealthy()) {
-                    endpoints.restore(rested);
+                    endpoints.restore(due);
                 } else if (report.succeeded()) {
-                    endpoints.avoid(rested, begun);
+                    endpoints.avoid(due, begun);
                 } else {
-                    endpoints.failed(rested, begun);
+                    endpoints.failed(due, begun);
                 }
             }));
         }
@@ -248,7 +248,7 @@ public final class HealthChecks {
             ticking = false;
             if (!watchers.isEmpty()) {
                 runIfDue();
-                probeRested();
+                probeDue();
                 startTicking();
             }
         }

@@ -129,7 +129,7 @@ public final class RetryingCall<T> {
     void start() {
         transport.budget().called();
         if (!endpoints.isSilent(first)) {
-            transport.healthChecks().probeRested();
+            transport.healthChecks().probeDue();
         }
         if (transport.authorization().isStale()) {
             pending.awaitToken(() -> beginWhenDue(first));

@@ -59,7 +59,7 @@ class EndpointsTest {
     }
 
     @Test
-    void a_failed_endpoint_goes_last_until_it_has_answered_however_long_it_rested() {
+    void a_failed_endpoint_goes_last_until_it_has_answered_however_long_ago_it_failed() {
         assertThat(endpoints.isInTrouble(A)).isFalse();
         failed(A);
         assertThat(endpoints.isInTrouble(A)).isTrue();
@@ -72,17 +72,17 @@ class EndpointsTest {
     }
 
     @Test
-    void one_caller_asks_whether_an_endpoint_that_has_rested_works_again() {
+    void one_caller_asks_whether_an_endpoint_whose_backoff_has_ended_works_again() {
         failed(A);
-        assertThat(endpoints.rested()).isEmpty();
+        assertThat(endpoints.dueForProbe()).isEmpty();
         after(100);
-        assertThat(endpoints.rested()).containsExactly(A);
-        assertThat(endpoints.rested()).isEmpty();
+        assertThat(endpoints.dueForProbe()).containsExactly(A);
+        assertThat(endpoints.dueForProbe()).isEmpty();
         after(100);
-        assertThat(endpoints.rested()).as("the first one heard nothing").containsExactly(A);
+        assertThat(endpoints.dueForProbe()).as("the first one heard nothing").containsExactly(A);
         endpoints.answered(A, now.get());
         after(100);
-        assertThat(endpoints.rested()).isEmpty();
+        assertThat(endpoints.dueForProbe()).isEmpty();
     }
 
     @Test
@@ -91,15 +91,15 @@ class EndpointsTest {
         after(100);
         failed(A);
         after(199);
-        assertThat(endpoints.rested()).isEmpty();
+        assertThat(endpoints.dueForProbe()).isEmpty();
         after(1);
-        assertThat(endpoints.rested()).containsExactly(A);
+        assertThat(endpoints.dueForProbe()).containsExactly(A);
 
         failed(A);
         endpoints.answered(A, now.get());
         failed(A);
         after(100);
-        assertThat(endpoints.rested()).containsExactly(A);
+        assertThat(endpoints.dueForProbe()).containsExactly(A);
     }
 
     @Test
@@ -108,9 +108,9 @@ class EndpointsTest {
             failed(A);
         }
         after(29_999);
-        assertThat(endpoints.rested()).isEmpty();
+        assertThat(endpoints.dueForProbe()).isEmpty();
         after(1);
-        assertThat(endpoints.rested()).containsExactly(A);
+        assertThat(endpoints.dueForProbe()).containsExactly(A);
     }
 
     @Test
@@ -121,15 +121,15 @@ class EndpointsTest {
             endpoints.failed(A, begun);
         }
         after(99);
-        assertThat(endpoints.rested()).isEmpty();
+        assertThat(endpoints.dueForProbe()).isEmpty();
         after(1);
-        assertThat(endpoints.rested()).containsExactly(A);
+        assertThat(endpoints.dueForProbe()).containsExactly(A);
 
         failed(A);
         after(199);
-        assertThat(endpoints.rested()).isEmpty();
+        assertThat(endpoints.dueForProbe()).isEmpty();
         after(1);
-        assertThat(endpoints.rested()).containsExactly(A);
+        assertThat(endpoints.dueForProbe()).containsExactly(A);
     }
 
     @Test
@@ -140,13 +140,13 @@ class EndpointsTest {
         after(60);
         endpoints.failed(A, begun);
         after(99);
-        assertThat(endpoints.rested()).isEmpty();
+        assertThat(endpoints.dueForProbe()).isEmpty();
         after(1);
-        assertThat(endpoints.rested()).containsExactly(A);
+        assertThat(endpoints.dueForProbe()).containsExactly(A);
     }
 
     @Test
-    void when_all_failed_the_one_that_rested_longest_comes_first() {
+    void when_all_failed_the_one_whose_backoff_ends_first_comes_first() {
         failed(B);
         after(10);
         failed(C);
@@ -163,7 +163,7 @@ class EndpointsTest {
         assertThat(endpoints.inOrder()).startsWith(A);
         endpoints.avoid(A, now.get());
         after(199);
-        assertThat(endpoints.rested()).isEmpty();
+        assertThat(endpoints.dueForProbe()).isEmpty();
     }
 
     @Test
@@ -205,6 +205,6 @@ class EndpointsTest {
         endpoints.failed(C, now.get());
         now.addAndGet(Duration.ofMinutes(1).toNanos());
 
-        assertThat(endpoints.rested()).isEmpty();
+        assertThat(endpoints.dueForProbe()).isEmpty();
     }
 }
