@@ -11,7 +11,7 @@ final class PendingChanges {
     private static final long MAX_BYTES = 32L << 20;
 
     /** The estimated heap size of a change, apart from its value. */
-    private static final int CHANGE_BYTES = 400;
+    private static final long CHANGE_BYTES = 400;
 
     /**
      * @param value empty for an eviction
@@ -45,7 +45,7 @@ final class PendingChanges {
     /** Turns each put into an eviction. */
     void forgetValues() {
         byText.replaceAll((text, change) -> new Change(change.key(), Optional.empty(), change.isStored()));
-        bytes = (long) CHANGE_BYTES * byText.size();
+        bytes = CHANGE_BYTES * byText.size();
     }
 
     /** Keeps only the changes that a rollback must undo. */
