@@ -76,6 +76,20 @@ describe('the console of a cluster with accounts', () => {
     await shows(page, 'Use a token that has this right');
   }));
 
+  it('hides what a revoked token has shown, and keeps an edit', async () => {
+    const token = kvorum('token', 'create', 'guest', '--read', 'secret/', '--file', accounts);
+    await eventually(async () => assert.ok((await fetch(`${cluster.url()}/kv/secret%2Fplan`, { headers: { Authorization: `Bearer ${token}` } })).ok));
+    await at('keys?prefix=secret/&key=secret/plan', async (page) => {
+      await signIn(page, token);
+      await click(page, 'Edit');
+      await page.getByRole('textbox', { name: 'Value' }).fill('unsaved');
+      kvorum('token', 'revoke', 'guest', '--file', accounts);
+      await shows(page, 'The node refused this token');
+      await eventually(async () => assert.equal(await page.locator('pre.value, .tree a').count(), 0));
+      assert.equal(await page.getByRole('textbox', { name: 'Value' }).inputValue(), 'unsaved');
+    });
+  });
+
   it('gives a foreign name nothing', () => visit(browser, `http://${FOREIGN_HOST}:${cluster.nodes.node1.port}/console/#/keys?key=secret/plan`, async (page) => {
     await shows(page, 'This connection has no TLS');
     await shows(page.locator('.key-view'), 'This needs a token');

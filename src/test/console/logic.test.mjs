@@ -74,6 +74,14 @@ describe('the logic of the console', () => {
     await assert.rejects(resaved('[1,2]', ',', ''), /Correct it/);
   });
 
+  it('says that nodes are missing, without naming Paxos', async () => {
+    const title = await page.evaluate(async () => {
+      const { Problem } = await import('/console/node/request.js');
+      return new Problem({ title: 'Too few Paxos voters are available', detail: 'Try again', code: 'voters_unavailable' }).title;
+    });
+    assert.equal(title, 'Too few nodes are available.');
+  });
+
   it('spells out what cannot be seen in a key', async () => {
     assert.equal(await call('ui/format.js', 'visible', 'a\n\u202eb\u0000ü😀'), 'a\\u000a\\u202eb\\u0000ü😀');
   });

@@ -8,6 +8,7 @@ import { behindNginx } from './nginx.mjs';
 import { Cluster, eventually, listening } from './nodes.mjs';
 
 const NODES = ['node1', 'node2', 'node3'];
+const LAPTOP = { viewport: { width: 1366, height: 650 } };
 const JSON_TYPE = { type: 'application/json' };
 const MARKUP = '<img src=x onerror="document.title=1"><script>document.title=1</script>&amp;\'"';
 
@@ -24,6 +25,11 @@ async function save(page, text) {
   await valueField(page).fill(text);
   await click(page, 'Save');
   await shows(page, 'Saved.');
+}
+
+async function assertOnScreen(locator) {
+  const { y, height } = await locator.boundingBox();
+  assert.ok(y >= 0 && y + height <= locator.page().viewportSize().height, `${locator} is at ${y}`);
 }
 
 /** The value and its type, without what changes with each write. */
@@ -258,6 +264,20 @@ describe('the console of an open cluster', () => {
     });
   });
 
+  it('confirms a change only beside its own result', () => at('keys', { key: 'unreserved' }, async (page) => {
+    const assertNoConfirmation = async (theirs) => {
+      await cluster.put('unreserved', theirs);
+      await showsValue(page, theirs);
+      assert.equal(await page.locator('.notice.good').count(), 0);
+    };
+    await save(page, 'mine');
+    await assertNoConfirmation('changed by them');
+    await click(page, 'Delete');
+    await click(page, 'Delete it');
+    await shows(page, 'Deleted.');
+    await assertNoConfirmation('created by them');
+  }));
+
   it('creates a new key below the prefix, and replaces none', () => at('keys', { prefix: 'new/' }, async (page) => {
     await cluster.put('new/taken', 'theirs');
     await click(page, 'New key');
@@ -341,6 +361,7 @@ describe('the console of an open cluster', () => {
       await click(page, 'Next 100');
       await shows(page, '0199');
       assert.equal(await page.locator('.below a').count(), 100);
+      await assertOnScreen(page.getByRole('link', { name: '0100' }));
       await click(page, 'few/');
       await shows(page, 'live in few/');
       await cluster.put('few/two', '2');
@@ -348,6 +369,23 @@ describe('the console of an open cluster', () => {
       await cluster.put('polled', '3');
       await page.getByRole('link', { name: 'polled' }).waitFor();
     });
+  });
+
+  it('shows held locks first and on a laptop\'s screen, keeps the focus in the prefix, and leaves an emptied page', async () => {
+    const released = Array.from({ length: 10 }, (_, index) => ({ key: `lock:done${index}`, value: { holder: 'cron', released: true } }));
+    const paged = Array.from({ length: 101 }, (_, index) => ({ key: `paged/${1000 + index}`, value: '' }));
+    await cluster.send('POST', '/kv', { body: JSON.stringify([...released, ...paged]) });
+    await at('keys', {}, async (page) => {
+      await page.getByLabel('Prefix').fill('paged/');
+      await page.keyboard.press('Enter');
+      await shows(page, '1099');
+      assert.equal(await page.evaluate('document.activeElement.id'), 'prefix');
+      await assertOnScreen(page.getByText('held by shop-2'));
+      await click(page, 'Next 100');
+      await page.getByRole('link', { name: '1100' }).waitFor();
+      await cluster.send('DELETE', '/kv/paged%2F1100');
+      await shows(page, '1099');
+    }, LAPTOP);
   });
 
   it('works by the keyboard alone', () => at('cluster', {}, async (page) => {
@@ -472,7 +510,7 @@ describe('the console of an open cluster', () => {
       await cluster.put('lagging', 'ripe');
       assert.equal(await page.locator('.ring .member.warn .name').allTextContents().then(String), 'node3');
       const reads = page.waitForResponse(/\/kv\/lagging\?r=3$/, { timeout: 5000 });
-      await Promise.all([reads, page.getByRole('button', { name: 'Read it, and watch the repair' }).click({ timeout: 5000 })]);
+      await Promise.all([reads, page.getByRole('status').getByRole('button', { name: 'Read it, and watch the repair' }).click({ timeout: 5000 })]);
     });
     release();
     await shows(page.getByRole('log'), 'node3 caught up');

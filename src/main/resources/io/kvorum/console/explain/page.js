@@ -4,7 +4,7 @@ import { Problem, getJson } from '../node/request.js';
 import { RingPicture, colours } from '../ring/picture.js';
 import { list, visible } from '../ui/format.js';
 import { usePolled } from '../ui/live.js';
-import { Card, Failure, KeyName, Loading, Notice, VERBATIM, fieldOf } from '../ui/parts.js';
+import { AddressField, Card, Failure, KeyName, Loading, Notice, fieldOf } from '../ui/parts.js';
 import { h, useEffect, useRef, useState } from '../ui/preact.js';
 import { href } from '../ui/route.js';
 import { changes } from './changes.js';
@@ -31,7 +31,7 @@ export function ExplainPage({ query }) {
     h('div', { class: 'title' },
       h('h1', null, 'Explain ', key ? h(KeyName, { text: key }) : 'a key'),
       h('form', { class: 'row', onSubmit: submit },
-        h('label', { class: 'grow' }, 'Key', h('input', { id: 'key', key, defaultValue: key, required: true, ...VERBATIM })),
+        h('label', { class: 'grow' }, 'Key', h(AddressField, { id: 'key', text: key, required: true })),
         h('button', { class: 'primary' }, 'Explain'))),
     key
       ? h(Explained, { key, name: key })
@@ -72,7 +72,9 @@ function Explained({ name }) {
   });
   const tone = explanation.read.outcome === 'unavailable' ? 'bad' : agreement === 'agree' ? 'good' : 'warn';
   return [
-    problem ? h(Failure, { problem }, 'What you see below is its last answer.') : h(Notice, { tone }, h('strong', null, visible(explanation.summary))),
+    problem ? h(Failure, { problem }, 'What you see below is its last answer.') : h(Notice, { tone },
+      h('strong', null, visible(explanation.summary)),
+      h(Repair, { explanation, refresh })),
     h('div', { class: `stack ${problem ? 'outdated' : ''}` },
       h(Replicas, { explanation, colour }),
       h('div', { class: 'columns ring-first' },
@@ -81,21 +83,13 @@ function Explained({ name }) {
         h('div', { class: 'stack' },
           h(Card, { title: 'Why these nodes', aside: h('span', { class: 'muted' }, `clockwise from the key, with N = ${present.n}`) }, h(Walk, { hash, walk: present, colour })),
           next && h(Card, { title: 'After the move', aside: h('span', { class: 'muted' }, `with N = ${next.n}`) }, h(Walk, { hash, walk: next, colour })),
-          h(Changes, { explanation, refresh })))),
+          h(Changes, { explanation })))),
   ];
 }
 
 /** @param {{explanation: Explanation, refresh: () => void}} props */
-function Changes({ explanation, refresh }) {
-  const last = useRef(explanation);
-  const [log, setLog] = useState(/** @type {{at: string, text: string}[]} */ ([]));
+function Repair({ explanation, refresh }) {
   const [failure, setFailure] = useState('');
-  useEffect(() => {
-    const news = changes(last.current, explanation).map((text) => ({ at: explanation.at, text }));
-    last.current = explanation;
-    if (news.length > 0) setLog((earlier) => [...earlier, ...news].slice(-MOST_CHANGES));
-  }, [explanation]);
-
   const answering = explanation.replicas.filter(({ node, state }) => state !== 'unknown' && explanation.present.replicas.includes(node));
   async function repair() {
     try {
@@ -108,10 +102,24 @@ function Changes({ explanation, refresh }) {
     refresh();
   }
 
+  return answering.some(({ state }) => state === 'stale') && [
+    h('div', null, h('button', { class: 'primary', onClick: repair }, 'Read it, and watch the repair')),
+    failure && h('p', { role: 'alert' }, failure),
+  ];
+}
+
+/** @param {{explanation: Explanation}} props */
+function Changes({ explanation }) {
+  const last = useRef(explanation);
+  const [log, setLog] = useState(/** @type {{at: string, text: string}[]} */ ([]));
+  useEffect(() => {
+    const news = changes(last.current, explanation).map((text) => ({ at: explanation.at, text }));
+    last.current = explanation;
+    if (news.length > 0) setLog((earlier) => [...earlier, ...news].slice(-MOST_CHANGES));
+  }, [explanation]);
+
   return h(Card, { title: 'As it happens', aside: h('a', { href: href('keys', { key: explanation.key }) }, 'Open the value') },
     log.length === 0 && h('p', { class: 'muted' }, 'Nothing has changed yet. This page asks every second, and repairs nothing by itself.'),
     h('div', { role: 'log', class: 'changes' }, log.map(({ at, text }) =>
-      h('div', { key: at + text }, h('time', { datetime: at }, new Date(at).toLocaleTimeString('en-GB')), ' ', text))),
-    failure && h(Notice, { tone: 'bad' }, failure),
-    answering.some(({ state }) => state === 'stale') && h('div', { class: 'row' }, h('button', { class: 'primary', onClick: repair }, 'Read it, and watch the repair')));
+      h('div', { key: at + text }, h('time', { datetime: at }, new Date(at).toLocaleTimeString('en-GB')), ' ', text))));
 }

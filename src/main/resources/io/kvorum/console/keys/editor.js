@@ -9,6 +9,7 @@ import { isDocument } from './json.js';
 import { remove, write } from './store.js';
 
 /** @typedef {import('./store.js').Read} Read */
+/** @typedef {import('./store.js').Outcome} Outcome */
 /** @typedef {import('./draft.js').Draft} Draft */
 
 /**
@@ -17,7 +18,7 @@ import { remove, write } from './store.js';
  * @property {Read} current the key as it is now, which may change while the form is open
  * @property {boolean} mayReserve whether this could be the key's first conditional write
  * @property {() => void} refresh reads the key again
- * @property {(outcome: string) => void} close
+ * @property {(outcome: Outcome | null) => void} close gets null when the user gave up
  */
 
 /**
@@ -29,17 +30,13 @@ function useChange({ current, mayReserve, refresh, close }) {
   const [busy, setBusy] = useState(false);
   const [problem, setProblem] = useState(/** @type {Problem | null} */ (null));
 
-  /**
-   * @param {(base: Read) => Promise<unknown>} send
-   * @param {string} outcome
-   */
-  async function submit(send, outcome) {
+  /** @param {(base: Read) => Promise<Outcome>} send */
+  async function submit(send) {
     if (busy) return;
     setBusy(true);
     setProblem(null);
     try {
-      await send(base);
-      close(outcome);
+      close(await send(base));
     } catch (failure) {
       if (!(failure instanceof Problem)) throw failure;
       setProblem(failure);
@@ -90,7 +87,7 @@ export function Editor(props) {
   /** @param {Event} event */
   function save(event) {
     event.preventDefault();
-    submit(async (base) => write(props.name, base, await contentOf(draft), draft.ttl.trim()), 'Saved.');
+    submit(async (base) => write(props.name, base, await contentOf(draft), draft.ttl.trim()));
   }
 
   const fileSize = draft.file?.size ?? draft.uneditable?.bytes.length;
@@ -112,7 +109,7 @@ export function Editor(props) {
     notices,
     h('div', { class: 'row' },
       h('button', { class: 'primary', 'aria-disabled': busy }, 'Save'),
-      h('button', { type: 'button', onClick: () => mayDiscard() && props.close('') }, 'Cancel')));
+      h('button', { type: 'button', onClick: () => mayDiscard() && props.close(null) }, 'Cancel')));
 }
 
 /** @param {ChangeProps} props */
@@ -124,6 +121,6 @@ export function Deletion(props) {
     h('p', null, 'Delete this key? That cannot be undone.'),
     notices,
     h('div', { class: 'row' },
-      h('button', { class: 'danger', 'aria-disabled': busy, onClick: () => submit((base) => remove(props.name, base), 'Deleted.') }, 'Delete it'),
-      h('button', { ref: keep, onClick: () => props.close('') }, 'Keep it')));
+      h('button', { class: 'danger', 'aria-disabled': busy, onClick: () => submit((base) => remove(props.name, base)) }, 'Delete it'),
+      h('button', { ref: keep, onClick: () => props.close(null) }, 'Keep it')));
 }

@@ -6,32 +6,36 @@ import { h, useEffect, useRef, useState } from '../ui/preact.js';
 import { href } from '../ui/route.js';
 import { Deletion, Editor } from './editor.js';
 import { lockState } from './locks.js';
-import { isReserved, read } from './store.js';
+import { ABSENT, isReserved, read } from './store.js';
 import { Value, describe, download } from './value.js';
 
 const WITHOUT_WATCH_MS = 3000;
 
 /** @typedef {import('./store.js').Version} Version */
+/** @typedef {import('./store.js').Outcome} Outcome */
 
 /** @param {{name: string}} props */
 export function KeyView({ name }) {
   const live = useWatch({ path: 'kv/', key: name }, () => refresh());
   const { data: current, problem, refresh } = usePolled((signal) => read(name, signal), live ? null : WITHOUT_WATCH_MS, []);
   const [form, setForm] = useState(/** @type {{kind: 'edit' | 'delete', from?: Version} | null} */ (null));
-  const [outcome, setOutcome] = useState('');
+  const [outcome, setOutcome] = useState(/** @type {Outcome | null} */ (null));
+  // An open form keeps its text while a refused token hides the value.
+  const lastRead = useRef(ABSENT);
+  if (current) lastRead.current = current;
   const heading = useRef(/** @type {HTMLHeadingElement | null} */ (null));
   useEffect(() => heading.current?.focus(), []);
 
   /** @param {typeof form} next */
   function open(next) {
-    setOutcome('');
+    setOutcome(null);
     setForm(next);
   }
 
-  /** @param {string} text */
-  function close(text) {
+  /** @param {Outcome | null} result */
+  function close(result) {
     setForm(null);
-    setOutcome(text);
+    setOutcome(result);
     heading.current?.focus();
   }
 
@@ -48,7 +52,7 @@ export function KeyView({ name }) {
         h('a', { href: href('explain', { key: name }) }, 'Explain this key'))),
     h(Failure, { problem }),
     !current && !problem && h(Loading, { what: 'the value' }),
-    outcome && h(Notice, { tone: 'good' }, outcome),
+    outcome && outcome.etag === current?.etag && versions.length <= 1 && h(Notice, { tone: 'good' }, outcome.text),
     current && versions.length === 0 && h('p', { class: 'muted' }, 'This key has no value.'),
     versions.length > 1 && h(Notice, { tone: 'warn' },
       `${versions.length} siblings: these writes did not see each other, so all are kept. Merge them by editing one. What you save replaces them all.`),
@@ -56,7 +60,7 @@ export function KeyView({ name }) {
       versions.map((version) => h(VersionView, { name, version, etag: current?.etag, edit, remove: hasOneValue && (() => open({ kind: 'delete' })) }))),
     current && edit && versions.length === 0 && h('div', { class: 'row' }, h('button', { class: 'primary', onClick: () => edit(undefined) }, 'Create it')),
     edit && versions.length > 1 && h('div', { class: 'row' }, h('button', { onClick: () => open({ kind: 'delete' }) }, 'Delete all')),
-    current && form?.kind === 'edit' && h(Editor, { name, current, mayReserve, refresh, close, from: form.from }),
+    form?.kind === 'edit' && h(Editor, { name, current: lastRead.current, mayReserve, refresh, close, from: form.from }),
     current && form?.kind === 'delete' && h(Deletion, { name, current, mayReserve, refresh, close }));
 }
 

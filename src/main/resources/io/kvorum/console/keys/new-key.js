@@ -12,7 +12,7 @@ export function NewKey({ prefix, open }) {
   const [closed, setClosed] = useState(/** @type {{key: string | null} | null} */ (null));
   // The editor has to go first, or leaving the page would ask about its text.
   useLayoutEffect(() => { if (closed) open(closed.key); }, [closed]);
-  const close = (/** @type {string} */ outcome) => setClosed({ key: outcome ? name : null });
+  const close = (/** @type {import('./store.js').Outcome | null} */ outcome) => setClosed({ key: outcome ? name : null });
   const onInput = (/** @type {Event} */ event) => setName(/** @type {HTMLInputElement} */ (event.currentTarget).value);
   return h(Card, { title: 'New key' },
     !closed && h(Editor, { name, current: ABSENT, mayReserve: true, refresh: () => {}, close },

@@ -1,4 +1,4 @@
-import { Card, VERBATIM, fieldOf } from '../ui/parts.js';
+import { AddressField, Card, VERBATIM, fieldOf } from '../ui/parts.js';
 import { h } from '../ui/preact.js';
 import { href } from '../ui/route.js';
 import { KeyView } from './key.js';
@@ -36,7 +36,7 @@ export function KeysPage({ query }) {
     h('div', { class: 'card-head' }, h('h1', null, 'Keys'), h('button', { class: 'primary', onClick: () => open('') }, 'New key')),
     h('div', { class: 'columns tree-first' },
       h('form', { class: 'row', onSubmit: goBy('prefix') },
-        h('label', { class: 'grow' }, 'Prefix', h('input', { id: 'prefix', key: prefix, defaultValue: prefix, placeholder: 'all keys', ...VERBATIM })),
+        h('label', { class: 'grow' }, 'Prefix', h(AddressField, { id: 'prefix', text: prefix, placeholder: 'all keys' })),
         h('label', null, 'Directories by',
           h('select', { value: delimiter, onChange: chooseDelimiter },
             [...new Set([...DELIMITERS, delimiter])].map((choice) => h('option', { value: choice }, choice || 'none')))),
@@ -45,7 +45,7 @@ export function KeysPage({ query }) {
         h('label', { class: 'grow' }, 'Key to open or create', h('input', { id: 'key', required: true, ...VERBATIM })),
         h('button', null, 'Open'))),
     h('div', { class: 'columns tree-first', onKeyDown: backToTree },
-      h('div', { class: 'stack' }, h(Tree, { key: `${delimiter} ${prefix}`, prefix, delimiter, selected, link }), h(Locks, { link })),
+      h('div', { class: 'stack beside' }, h(Tree, { key: `${delimiter} ${prefix}`, prefix, delimiter, selected, link }), h(Locks, { link })),
       isNew && h(NewKey, { prefix, open }),
       selected && h(KeyView, { key: selected, name: selected }),
       !isNew && !selected && h(Card, { title: 'No key is open' },

@@ -13,6 +13,7 @@ import { valueSources } from './json.js';
  */
 
 /** @typedef {{versions: Version[], etag: string | null, context: string | null}} Read no version is no value, and several are siblings */
+/** @typedef {{text: string, etag: string | null}} Outcome of a change, with the ETag of the value that it left, if any */
 /** @typedef {{body: BodyInit, type: string, raw: boolean}} Content */
 
 /** @type {Read} */
@@ -97,17 +98,23 @@ function keptExpiry({ versions }) {
  * @param {Read} base
  * @param {Content} content
  * @param {string} ttl as the API takes it; empty for none
+ * @returns {Promise<Outcome>}
  */
-export function write(key, base, { body, type, raw }, ttl) {
-  const expiry = ttl.toLowerCase() === 'keep' ? { expires: keptExpiry(base) } : ttl && { ttl };
-  const query = { ...(raw && { raw: 'true' }), ...expiry };
-  return replace({ path: 'kv/', key, query }, base, { method: 'PUT', body, headers: { 'Content-Type': type } });
+export async function write(key, base, { body, type, raw }, ttl) {
+  /** @type {Record<string, string>} */
+  const query = raw ? { raw: 'true' } : {};
+  if (ttl.toLowerCase() === 'keep') query.expires = keptExpiry(base);
+  else if (ttl) query.ttl = ttl;
+  const { headers } = await replace({ path: 'kv/', key, query }, base, { method: 'PUT', body, headers: { 'Content-Type': type } });
+  return { text: 'Saved.', etag: headers.get('ETag') };
 }
 
 /**
  * @param {string} key
  * @param {Read} base
+ * @returns {Promise<Outcome>}
  */
-export function remove(key, base) {
-  return replace({ path: 'kv/', key }, base, { method: 'DELETE' });
+export async function remove(key, base) {
+  await replace({ path: 'kv/', key }, base, { method: 'DELETE' });
+  return { text: 'Deleted.', etag: null };
 }

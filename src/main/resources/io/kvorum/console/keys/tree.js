@@ -5,7 +5,7 @@ import { Problem, getJson, request } from '../node/request.js';
 import { bytes } from '../ui/format.js';
 import { usePolled, useWatch } from '../ui/live.js';
 import { Badge, Card, Command, Countdown, Failure, KeyName, Loading } from '../ui/parts.js';
-import { h, useEffect, useMemo, useState } from '../ui/preact.js';
+import { h, useEffect, useMemo, useRef, useState } from '../ui/preact.js';
 
 const PAGE = 100;
 const MOST_WATCHED = 2000;
@@ -88,19 +88,33 @@ function Directory({ path, shared }) {
     shared.listeners.add(listener);
     return () => { shared.listeners.delete(listener); };
   }, []);
+  // The last key of a later page may be deleted.
+  useEffect(() => { if (after && page && isEmpty(page)) setAfters(afters.slice(0, -1)); }, [page]);
+  const list = useRef(/** @type {HTMLUListElement | null} */ (null));
+
+  /** @param {string[]} trail where each page after the first begins */
+  function turnTo(trail) {
+    setAfters(trail);
+    list.current?.firstElementChild?.scrollIntoView({ block: 'nearest' });
+  }
 
   if (!page) return problem ? h(Failure, { problem }) : h(Loading, { what: 'the keys' });
   const { keys, prefixes = [], next } = page;
   return [
     h(Failure, { problem }),
-    keys.length + prefixes.length === 0 && !next && h(Empty, { prefix }),
-    h('ul', null,
+    !after && isEmpty(page) && h(Empty, { prefix }),
+    h('ul', { ref: list },
       prefixes.map((child) => h(Folder, { key: `directory ${child}`, path: [...path, child], shared })),
       keys.map((entry) => h(Leaf, { key: `key ${entry.key}`, entry, prefix, shared }))),
     (after || next) && h('div', { class: 'row pages' },
-      h('button', { 'aria-disabled': !after, onClick: () => setAfters(afters.slice(0, -1)) }, 'Previous'),
-      h('button', { 'aria-disabled': !next, onClick: () => next && next !== after && setAfters([...afters, next]) }, `Next ${PAGE}`)),
+      h('button', { 'aria-disabled': !after, onClick: () => turnTo(afters.slice(0, -1)) }, 'Previous'),
+      h('button', { 'aria-disabled': !next, onClick: () => next && next !== after && turnTo([...afters, next]) }, `Next ${PAGE}`)),
   ];
+}
+
+/** @param {ListPage} page */
+function isEmpty({ keys, prefixes = [], next }) {
+  return keys.length + prefixes.length === 0 && !next;
 }
 
 /** @param {{prefix: string}} props */

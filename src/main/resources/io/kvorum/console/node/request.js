@@ -15,7 +15,8 @@ export class Problem extends Error {
   /** @param {{title: string, detail: string, code?: string, status?: number, retryable?: boolean, outcome?: string}} problem */
   constructor({ title, detail, code, status, retryable, outcome }) {
     super(/[.!?]$/.test(detail) ? detail : `${detail}.`);
-    this.title = `${title}.`;
+    // The node's own title names Paxos, which a user of the console need not know.
+    this.title = code === 'voters_unavailable' ? 'Too few nodes are available.' : `${title}.`;
     this.code = code;
     this.status = status;
     this.retryable = retryable ?? false;

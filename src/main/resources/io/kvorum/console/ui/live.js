@@ -9,6 +9,8 @@ import { useMayWatch } from './windows.js';
 /** However often a watch reports changes, the node is asked again only after this pause. */
 const LEAST_PAUSE_MS = 200;
 const RETRY_MS = 2000;
+/** @type {unknown[]} */
+const DENIALS = ['unauthenticated', 'forbidden', 'too_many_failed_logins'];
 
 export function useSession() {
   const [current, setCurrent] = useState(session);
@@ -51,8 +53,8 @@ function pause(millis) {
 }
 
 /**
- * Loads something again and again, one request at a time. The last answer stays when a request fails. A refusal that would only be
- * repeated ends the polling, so that the console does not fill the audit trail.
+ * Loads something again and again, one request at a time. The last answer stays when a request fails, unless the token may no longer
+ * see it. A refusal that would only be repeated ends the polling, so that the console does not fill the audit trail.
  * @template T
  * @param {(signal: AbortSignal) => Promise<T>} load
  * @param {number | null} everyMs null loads again only at `refresh`
@@ -74,7 +76,7 @@ export function usePolled(load, everyMs, dependencies) {
       } catch (problem) {
         if (signal.aborted) return;
         if (!(problem instanceof Problem)) throw problem;
-        setState(({ data }) => ({ data, problem }));
+        setState(({ data }) => ({ data: DENIALS.includes(problem.code) ? null : data, problem }));
         waitMs = problem.retryable ? RETRY_MS : null;
       }
       await Promise.all([pause(LEAST_PAUSE_MS), waitMs === null ? woken : Promise.race([woken, pause(waitMs)])]);

@@ -1,7 +1,7 @@
 // What all pages are built of.
 import { nodeTime } from '../node/request.js';
 import { duration, visible } from './format.js';
-import { h, useEffect, useState } from './preact.js';
+import { h, useEffect, useLayoutEffect, useRef, useState } from './preact.js';
 
 /** @typedef {import('./preact.js').Children} Children */
 /** @typedef {'good' | 'warn' | 'bad' | 'plain'} Tone */
@@ -73,6 +73,16 @@ export function Failure({ problem, children }) {
 export function fieldOf(submit, id) {
   const form = /** @type {HTMLFormElement} */ (submit.currentTarget);
   return /** @type {HTMLInputElement} */ (form.elements.namedItem(id)).value;
+}
+
+/**
+ * A field for a parameter of the page's address. It follows the address, and keeps its focus meanwhile.
+ * @param {{id: string, text: string, placeholder?: string, required?: boolean}} props
+ */
+export function AddressField({ text, ...attributes }) {
+  const field = useRef(/** @type {HTMLInputElement | null} */ (null));
+  useLayoutEffect(() => { if (field.current) field.current.value = text; }, [text]);
+  return h('input', { ref: field, ...attributes, ...VERBATIM });
 }
 
 /** Phones would otherwise correct keys and values as if they were prose. */

@@ -2,7 +2,7 @@
 import { Problem, getJson } from '../node/request.js';
 import { bytes, counted, percent } from '../ui/format.js';
 import { usePolled, useSession } from '../ui/live.js';
-import { Card, Failure, KeyName, Loading, VERBATIM, fieldOf } from '../ui/parts.js';
+import { AddressField, Card, Failure, KeyName, Loading, fieldOf } from '../ui/parts.js';
 import { h, useEffect, useState } from '../ui/preact.js';
 import { href } from '../ui/route.js';
 import { summing } from './sums.js';
@@ -32,7 +32,7 @@ export function UsagePage({ query }) {
     h('div', { class: 'title' },
       h('h1', null, 'Usage ', prefix && h(KeyName, { text: prefix })),
       h('form', { class: 'row', onSubmit: submit },
-        h('label', { class: 'grow' }, 'Prefix', h('input', { id: 'prefix', key: prefix, defaultValue: prefix, placeholder: 'all keys', ...VERBATIM })),
+        h('label', { class: 'grow' }, 'Prefix', h(AddressField, { id: 'prefix', text: prefix, placeholder: 'all keys' })),
         h('button', { class: 'primary' }, 'Scan'))),
     h(Quotas, { prefix }),
     h(Scan, { key: `${signIns} ${scans} ${prefix}`, prefix }),
