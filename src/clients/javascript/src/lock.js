@@ -66,25 +66,33 @@ export class FencedLock {
    */
   async close() {
     if (this.#release) return this.#release;
-    this.#checkExpiry();
-    this.#stopHolding();
-    this.#release = this.#dispatcher.track(() => this.#lease.release()).then(this.#onEnded);
-    await this.#release;
-    this.#loss.signal.throwIfAborted();
-    if (this.#lease.wasTaken)
-      throw new LockLostError(
-        `The lock "${this.name}" was deleted or taken over before its release`,
-      );
+    await this.#releaseOnce();
+    const { aborted, reason } = this.#loss.signal;
+    if (!aborted && !this.#lease.wasTaken) return;
+    throw new LockLostError(
+      `The lock "${this.name}" was lost before its release, so another holder may have run meanwhile. ` +
+        (aborted ? reason.message : 'Its key was deleted or replaced'),
+    );
   }
 
-  /** Like close(), but ignores atLeast, so that another process can retry a failed job. */
+  /**
+   * Releases the lock after a failed job. It ignores atLeast, so that another process can retry, and
+   * throws no LockLostError, which would hide the job's error.
+   */
   closeNow() {
     this.#lease.keptUntil = 0;
-    return this.close();
+    return this.#releaseOnce();
   }
 
   [Symbol.asyncDispose]() {
     return this.close();
+  }
+
+  #releaseOnce() {
+    this.#checkExpiry();
+    this.#stopHolding();
+    this.#release ??= this.#dispatcher.track(() => this.#lease.release()).then(this.#onEnded);
+    return this.#release;
   }
 
   #checkExpiry() {

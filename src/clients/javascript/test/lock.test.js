@@ -232,7 +232,10 @@ test('a block whose lease has run out fails, but its own error comes first', asy
   pass(20_000);
   await assert.rejects(lock[Symbol.asyncDispose](), isLoss);
   await lock.close();
-  assert.equal(operations(node), 'put delete put delete put delete');
+  const failedJob = await kv.lock('report');
+  pass(20_000);
+  await failedJob.closeNow();
+  assert.equal(operations(node), Array(4).fill('put delete').join(' '));
 });
 
 for (const [what, found, isLost] of /** @type {[string, (own: object) => Step, boolean][]} */ ([

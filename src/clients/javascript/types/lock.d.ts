@@ -24,7 +24,10 @@ export class FencedLock {
      * fails is logged, and retried in the background.
      */
     close(): Promise<void>;
-    /** Like close(), but ignores atLeast, so that another process can retry a failed job. */
+    /**
+     * Releases the lock after a failed job. It ignores atLeast, so that another process can retry, and
+     * throws no LockLostError, which would hide the job's error.
+     */
     closeNow(): Promise<void>;
     [Symbol.asyncDispose](): Promise<void>;
     #private;
