@@ -468,7 +468,7 @@ describe('the console of an open cluster', () => {
     return visit(browser, `http://${FOREIGN_HOST}:${cluster.nodes.node1.port}/console/`, async (page) => {
       await shows(page, 'foreign_host');
       const code = await page.evaluate(async () => (await (await fetch('/cluster/leave', { method: 'POST', body: '{"id":"node2"}' })).json()).code);
-      assert.equal(code, 'foreign_origin');
+      assert.equal(code, 'foreign_host');
     });
   });
 
