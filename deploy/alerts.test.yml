@@ -328,12 +328,10 @@ tests:
   - name: a certificate near its end is told of, and so is a changed file that stays unused
     interval: 1m
     input_series:
-      - series: kvorum_tls_expiry_seconds{job="kvorum", instance="kv1", file="tls.certificateFile"}
-        values: 1209900-60x20
-      - series: kvorum_tls_expiry_seconds{job="kvorum", instance="kv1", file="tls.authoritiesFile"}
-        values: +Inf +Inf +Inf +Inf +Inf +Inf +Inf +Inf
-      - series: kvorum_tls_expiry_seconds{job="kvorum", instance="kv2", file="tls.certificateFile"}
-        values: 22140-60x20
+      - series: kvorum_tls_expiring{job="kvorum", instance="kv1", file="tls.certificateFile"}
+        values: 0x5 1x14
+      - series: kvorum_tls_expiring{job="kvorum", instance="kv1", file="tls.authoritiesFile"}
+        values: 0x20
       - series: kvorum_tls_expiring{job="kvorum", instance="kv2", file="tls.certificateFile"}
         values: 0x9 1x10
       - series: kvorum_files_stale{job="kvorum", instance="kv1"}

@@ -313,8 +313,7 @@ groups:
           runbook: src/docs/operate/runbook.md#a-quota-is-used-up
 
       - alert: KvorumCertificateExpires
-        # Nodes of version 0.2.0 have only the second metric.
-        expr: kvorum_tls_expiring > 0 or (kvorum_tls_expiry_seconds < 14 * 86400 unless kvorum_tls_expiring)
+        expr: kvorum_tls_expiring > 0
         labels: {severity: warning}
         annotations:
           summary: "A certificate in {{ $labels.file }} of {{ $labels.instance }} is about to expire"

@@ -78,7 +78,6 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
       "http" (dict "port" (int .Values.port))
       "cluster" (dict "name" $name "founders" "all")
       "access" $access -}}
-{{- /* The default is left out, because images before 0.4.0 do not know the setting. */ -}}
 {{- if eq (toString .Values.storage.engine) "disk" -}}
 {{- $_ := set $config "storage" (dict "engine" "disk") -}}
 {{- end -}}
@@ -116,7 +115,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- define "kvorum.pod" -}}
 automountServiceAccountToken: false
 enableServiceLinks: false
-{{- with (.Values.serviceAccount).name }}
+{{- with .Values.serviceAccount.name }}
 serviceAccountName: {{ quote . }}
 {{- end }}
 securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}

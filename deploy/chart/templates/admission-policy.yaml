@@ -2,7 +2,7 @@
 Has the API server refuse to delete a ready pod for an update while another pod is down. The StatefulSet's controller keeps trying, so the
 update pauses. A disruption budget does not cover updates, and "kvorum.checkUpdate" sees only the moment of a `helm upgrade`.
 */ -}}
-{{- if (.Values.admissionPolicy).enabled -}}
+{{- if .Values.admissionPolicy.enabled -}}
 {{- $name := include "kvorum.name" . -}}
 {{- $policy := printf "%s.%s" $name .Release.Namespace -}}
 apiVersion: admissionregistration.k8s.io/v1

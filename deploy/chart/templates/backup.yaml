@@ -1,4 +1,4 @@
-{{- if (.Values.backup).enabled -}}
+{{- if .Values.backup.enabled -}}
 {{- $backup := .Values.backup -}}
 {{- $schedule := include "kvorum.backupSchedule" . -}}
 {{- $keep := $backup.keep | default 7 | int -}}

@@ -1,5 +1,5 @@
-{{- $isShared := dig "shared" true .Values.prometheusRule -}}
-{{- if and .Values.prometheusRule.enabled (or $isShared .Values.serviceMonitor.enabled (.Values.backup).enabled) -}}
+{{- $isShared := .Values.prometheusRule.shared -}}
+{{- if and .Values.prometheusRule.enabled (or $isShared .Values.serviceMonitor.enabled .Values.backup.enabled) -}}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -28,7 +28,7 @@ spec:
             summary: "Prometheus finds {{ `{{ $value }}` }} of the {{ int .Values.replicas }} pods of {{ $namespace }}/{{ include "kvorum.name" . }}"
             runbook: src/docs/operate/runbook.md#nodes-have-vanished
     {{- end }}
-    {{- if (.Values.backup).enabled }}
+    {{- if .Values.backup.enabled }}
     {{- $cronJob := printf "%s-backup" (include "kvorum.cronJobPrefix" .) }}
     {{- $selector := printf "{namespace=%q,cronjob=%q}" $namespace $cronJob }}
     {{- $hours := include "kvorum.backupMaxAgeHours" . }}

@@ -2,7 +2,7 @@
 {{- include "kvorum.checkChange" . -}}
 {{- $name := include "kvorum.name" . -}}
 {{- $pod := include "kvorum.nodePod" . -}}
-{{- $strategy := .Values.updateStrategy | default "RollingUpdate" -}}
+{{- $strategy := .Values.updateStrategy -}}
 {{- $checksum := print $strategy $pod | sha256sum -}}
 {{- if and .Release.IsUpgrade (eq $strategy "RollingUpdate") -}}
   {{- include "kvorum.checkUpdate" (list . $checksum) -}}

@@ -1,4 +1,4 @@
-"""Measures the Python and JavaScript clients beside those of release 0.6.0, redis-py and ioredis."""
+"""Measures the Python and JavaScript clients beside those of the last release, redis-py and ioredis."""
 
 import argparse
 import json
@@ -126,7 +126,7 @@ def main() -> None:
     options = parser.parse_args()
 
     with stores(options.jar, options.build) as (port, redis_port):
-        print("| Client | Call | Measure | Now | 0.6.0 | Now / 0.6.0 | ioredis or redis-py |\n|---|---|---|--:|--:|--:|--:|")
+        print("| Client | Call | Measure | Now | Released | Now / released | ioredis or redis-py |\n|---|---|---|--:|--:|--:|--:|")
         for client in options.clients:
             with ExitStack() as stack:
                 commands = caller_commands(client, options.build, port, redis_port)

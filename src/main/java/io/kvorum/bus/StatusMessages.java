@@ -76,8 +76,5 @@ public final class StatusMessages {
         public static final String BEHIND = "behind";
         /** The node responds, but is not a member yet. */
         public static final String JOINING = "joining";
-
-        /** The member's version does not support status requests. */
-        public static final String OLDER_VERSION = "older-version";
     }
 }

@@ -239,8 +239,8 @@ public record KvClientOptions(
 
     /**
      * Gives each write an id, and sends it again when its outcome is unknown. A conditional write, add or take still applies at most once.
-     * Each attempt of a plain write can apply, but a retry never undoes a later write of this client. This has no effect below cluster
-     * level 6, with siblings, or with one connection, where a retry could overtake later calls.
+     * Each attempt of a plain write can apply, but a retry never undoes a later write of this client. This has no effect with
+     * siblings or with one connection, where a retry could overtake later calls.
      */
     public KvClientOptions retryWrites(boolean on) {
         return with(copy -> copy.retryWrites = on);

@@ -78,7 +78,7 @@ public record ListOptions(
 
     /**
      * Starts at the given key, which need not exist; null starts at the first key. If {@link #after(String)} is also
-     * set, both bounds apply. Nodes before 0.5.0 reject this option with a {@link RejectedException}.
+     * set, both bounds apply.
      */
     public ListOptions from(String key) {
         return new ListOptions(prefix, after, limit, values, timeout, delimiter, partial, key);

@@ -83,8 +83,7 @@ public final class RawClient {
 
     /**
      * Removes a node, unless the other members lack the space for its keys. If requests could fail otherwise, the node
-     * stays a member until the others have copied its keys, and the response names it in {@code leaving}. A cluster
-     * below level 7 treats this like {@link #leave}.
+     * stays a member until the others have copied its keys, and the response names it in {@code leaving}.
      *
      * @param id the node's id
      * @return the same JSON as {@link #clusterNodes()}
@@ -224,7 +223,7 @@ public final class RawClient {
 
     /**
      * Like {@link #page(String, String, int, QuorumLevel, boolean)}, from {@code POST /backup/page}, which omits the values that the
-     * caller has. The cluster must be at level 7.
+     * caller has.
      *
      * @param known the request's body, {@code {"known","upTo"}}
      */

@@ -23,7 +23,7 @@ public interface WatchStream extends ReadStream<WatchEvent> {
 
     /**
      * Sets the handler that receives a {@link KvClientException} on a permanent failure, such as a missing permission.
-     * This ends the stream. The code {@code level_not_reached} means that some nodes run a release without watches.
+     * This ends the stream.
      */
     @Override
     WatchStream exceptionHandler(Handler<Throwable> failed);

@@ -13,15 +13,12 @@ import java.util.regex.Pattern;
  * @param n the replication factor in the node's configuration
  * @param isNExplicit whether that N was set explicitly; otherwise the node adopts the cluster's
  * @param zone the node's zone, or null if it has none
- * @param capacity the node's capacity for records; null if it reports none
- * @param runsJoinChecks whether the node compares its conflict policy with the cluster's, and checks its files if it
- *     rejoins. Versions before 0.7.0 do neither
+ * @param capacity the node's capacity for records; null if it has records already
  */
-public record Applicant(
-        boolean isEmpty, int n, boolean isNExplicit, String zone, StorageCapacity capacity, boolean runsJoinChecks) {
+public record Applicant(boolean isEmpty, int n, boolean isNExplicit, String zone, StorageCapacity capacity) {
     private static final Pattern TEXT =
             Pattern.compile("empty=(true|false),n=([1-9][0-9]?),given=(true|false),zone=([A-Za-z0-9._-]{0,64})"
-                    + "(?:,(memory|disk)=([0-9]{1,18}))?(,checks=true)?(,.*)?");
+                    + "(?:,(memory|disk)=([0-9]{1,18}))?(,.*)?");
 
     /**
      * A node's capacity for records.
@@ -29,11 +26,6 @@ public record Applicant(
      * @param isOnDisk whether the node keeps its records on disk, rather than in memory
      */
     public record StorageCapacity(boolean isOnDisk, long bytes) {}
-
-    /** Creates the applicant for a node of an older version, which does not report its capacity. */
-    public Applicant(boolean isEmpty, int n, boolean isNExplicit, String zone) {
-        this(isEmpty, n, isNExplicit, zone, null, false);
-    }
 
     /**
      * Whether this join should raise a single-node cluster's N to the applicant's, once there are enough nodes.
@@ -120,8 +112,7 @@ public record Applicant(
                         Member.isId(parts.group(4)) ? parts.group(4) : null,
                         parts.group(5) == null
                                 ? null
-                                : new StorageCapacity(parts.group(5).equals("disk"), Long.parseLong(parts.group(6))),
-                        parts.group(7) != null)
+                                : new StorageCapacity(parts.group(5).equals("disk"), Long.parseLong(parts.group(6))))
                 : null;
     }
 
@@ -129,6 +120,8 @@ public record Applicant(
     public String toString() {
         return "empty=" + isEmpty + ",n=" + n + ",given=" + isNExplicit + ",zone=" + (zone == null ? "" : zone)
                 + (capacity == null ? "" : (capacity.isOnDisk() ? ",disk=" : ",memory=") + capacity.bytes())
-                + (runsJoinChecks ? ",checks=true" : "");
+
+                // A member of 0.10.0 refuses some rejoins without this field.
+                + ",checks=true";
     }
 }

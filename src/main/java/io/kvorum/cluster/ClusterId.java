@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * The id that distinguishes clusters with the same name, and a cluster from an empty one that replaces it.
  *
  * <p>Every node copies the lowest id in the member list into an attribute of its own entry, and proposes an id if there
- * is none. The id therefore lasts as long as any member's disk, and older builds pass it on. It begins with its
+ * is none. The id therefore lasts as long as any member's disk. It begins with its
  * creation time, so the original id wins when a surviving node meets nodes that have started over without it.
  */
 public final class ClusterId {
@@ -23,7 +23,7 @@ public final class ClusterId {
 
     private ClusterId() {}
 
-    /** The cluster's id; empty until a node has proposed one, which requires level 2. */
+    /** The cluster's id; empty until a node has proposed one. */
     public static Optional<String> of(Topology topology) {
         return topology.clusterId();
     }

@@ -14,10 +14,10 @@ import java.util.Map;
  * @param last the move that led to the current layout; null before the first switch
  * @param next the move in progress; null if there is none
  * @param wanted what operators have requested and the cluster does not have yet; null if there is nothing
- * @param absentFromLast the members that the last move went on without, sorted; empty below level 7
+ * @param absentFromLast the members that the last move went on without, sorted
  * @param beforeLast the number of the move that was completed before the last one, which tells those members whether
  *     they have missed more than one switch; 0 if there was no such move, or no member was absent
- * @param absent the members that the move in progress goes on without, sorted; empty below level 7. They need neither
+ * @param absent the members that the move in progress goes on without, sorted. They need neither
  *     deliver nor copy keys, because the other replicas do both in their place
  */
 public record ElectedLayout(

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * are separated by {@code |}, and their parts by {@code /}. Anything absent is empty.
  * <pre>2|1/5/a:east,b:west,c:north/n=3,w=2,r=2/b=kv2:8080,c=kv3:8080/||n=1,w=1,r=1/off//b,c</pre>
  *
- * <p>From level 7, a fifth part names the members that are absent from the last move and from the next, if there are
+ * <p>A fifth part names the members that are absent from the last move and from the next, if there are
  * any, and then {@link ElectedLayout#beforeLast} unless it is 0: {@code |c/c,d/4}.
  *
  * <p>Decoding throws {@link IllegalArgumentException} for any text that encoding would not have produced.

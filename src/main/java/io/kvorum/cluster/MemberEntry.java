@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  * @param changedAt the epoch in which the node last joined, left or changed its address; at least 1
  * @param describedAt the epoch in which the attributes last changed; 0 if there are none. This is separate from
  *     {@code changedAt}, from which nodes work out what data they may have missed
- * @param attributes what else the node reports about itself, from level 2 on, such as {@link #LEVEL}, {@link #TLS} and
+ * @param attributes what else the node reports about itself, such as {@link #LEVEL}, {@link #TLS} and
  *     {@link #ZONE}. Attributes of later builds are kept and passed on. Sorted by name, and unmodifiable
  */
 public record MemberEntry(

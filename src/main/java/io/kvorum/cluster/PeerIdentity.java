@@ -4,7 +4,7 @@ package io.kvorum.cluster;
  * What another node says about itself in a call or a response. Whatever it leaves out is null.
  *
  * @param address where that node can be probed
- * @param clusterId null before the node has one, and from versions before 0.7.0
+ * @param clusterId null before the node has one
  * @param digest the digest of its member list
  * @param knows the incarnation that it remembers of this node
  */
@@ -23,7 +23,7 @@ public record PeerIdentity(
                 || Incarnation.isSameStart(incarnation, incarnations.knownText(node))) {
             return false;
         }
-        // Older versions remember any node that calls them, so their memory proves nothing.
+        // A node without an id checks no caller, so its memory proves nothing.
         return clusterId == null
                 ? ClusterId.of(own).isPresent() || ClusterId.isNewlyFounded(own)
                 : ClusterId.mayDiffer(own, clusterId) && !incarnations.isOwn(knows);

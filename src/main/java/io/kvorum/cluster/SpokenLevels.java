@@ -16,7 +16,7 @@ public record SpokenLevels(int build, int speaks, int requires, int uses) {
     private static final Pattern TEXT =
             Pattern.compile("build=(\\d{1,6}),speaks=(\\d{1,6}),requires=(\\d{1,6}),uses=(\\d{1,6})(,.*)?");
 
-    /** The levels of a node that reports none, as the first released build does. */
+    /** The levels of a node that reports none. */
     static final SpokenLevels SILENCE = new SpokenLevels(1, 1, 1, 1);
 
     /**

@@ -25,7 +25,7 @@ import java.util.TreeMap;
  * <p>The entry of a member with attributes continues with {@code "describedAt":4}, and then with the attributes as
  * strings, sorted by name. If no member has attributes, the line and the digest are the same as at the first level.
  *
- * <p>From level 5 on, the members are followed by {@code "joining"} (entries of the same form), {@code "layout"} (see
+ * <p>After a move, the members are followed by {@code "joining"} (entries of the same form), {@code "layout"} (see
  * {@link LayoutCodec}) and {@code "settledAt"}, unless all three are empty.
  */
 final class TopologyCodec {

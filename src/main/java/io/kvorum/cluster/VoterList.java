@@ -14,7 +14,7 @@ import java.util.Map;
  * @param nextVoters during a move, the members of the next layout, which vote in rounds too. The switch makes them the
  *     voters
  * @param absent the voters that were down at the election and have no keys to receive, so that the list can settle
- *     without their reports. Sorted, and empty below level 7
+ *     without their reports. Sorted
  */
 public record VoterList(
         List<Voter> voters,

@@ -20,7 +20,7 @@ public sealed interface Vote {
     }
 
     /**
-     * The response to a {@link PaxosMessage.Read}. Both flags are false below level 8.
+     * The response to a {@link PaxosMessage.Read}.
      *
      * @param hasRestartPromise whether the acceptor's restart promise is later than the record, which may therefore
      *     lack a promise that was lost in a crash or a transfer

@@ -58,7 +58,7 @@ public final class ClusterCheck {
             if (!ClusterId.mayDiffer(topology(), found.topology())) {
                 return Future.succeededFuture();
             }
-            // A node that states an id calls by id only where its own list leads. Older ones call anybody back.
+            // A node that states an id calls by id only where its own list leads. Others call anybody back.
             Future<Boolean> fromThere =
                     isCalledById && peer.clusterId() != null ? Future.succeededFuture(true) : isAloneOrLeadsHere(found);
             Future<Boolean> fromHere = isCalledById && topology().hasAlwaysHadOnly(settings.self())

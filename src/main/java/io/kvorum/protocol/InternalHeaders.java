@@ -31,8 +31,7 @@ public final class InternalHeaders {
     /** The sender's levels; see {@link io.kvorum.cluster.SpokenLevels}. Builds that know no levels omit this header. */
     public static final String LEVEL = "X-Kvorum-Level";
     /**
-     * What a node that asks to join reports about itself; see {@link io.kvorum.cluster.Applicant}. Earlier builds
-     * ignore this header.
+     * What a node that asks to join reports about itself; see {@link io.kvorum.cluster.Applicant}.
      */
     public static final String APPLICANT = "X-Kvorum-Applicant";
     /** In a new node's response to a caller that is not among its peers: how many nodes it founds a cluster with, itself included. */
@@ -47,7 +46,7 @@ public final class InternalHeaders {
     /** Proves that the sender has the cluster's secret, see {@link SignedCall}. */
     public static final String SIGNATURE = "X-Kvorum-Signature";
 
-    /** The headers that a signature covers. Adding one here would make earlier builds reject the signature. */
+    /** The headers that a signature covers. Adding one here would make the last release reject the signature. */
     static final List<String> SIGNED = List.of(
             CLUSTER, PLACEMENT, EPOCH, TOPOLOGY, NODE, RECEIVER, ADDRESS, DEADLINE, INCARNATION, KNOWS, LEVEL, CALL);
 

@@ -99,8 +99,7 @@ final class JournalCodec {
             return json;
         }
         JsonObject bits = JsonObject.of("high", digest.high(), "low", digest.low());
-        // Builds up to 0.8.0 take any "digest" for that of a plain record, and would show it without the rules of
-        // Paxos.
+        // The digest of a reserved record has its own name, because it counts only by the rules of Paxos.
         return notice.isReserved()
                 ? json.put("vote", bits.put("voterList", notice.voterList()))
                 : json.put("digest", bits);

@@ -14,7 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A binary form of the response of {@link KeysCodec}, for backups, which list every key every time. Needs level 7.
+ * A binary form of the response of {@link KeysCodec}, for backups, which list every key every time.
  *
  * <pre>head, keys, (key, dots, values, (timestamp, bytes, expires, type)*)*</pre>
  *

@@ -37,15 +37,13 @@ import java.util.Map;
  * <p>The response has one record per line, followed by a line with either the next cursor or the end of the transfer:
  * <pre>{"next":"7-2"}   or   {"end":true,"records":1234,"state":"whole"}</pre>
  *
- * <p>A source that has skipped bad blocks adds their ranges to the end, as in {@code "unreadable":"17-18"}. A receiver before
- * 0.9.0 refuses that unknown field, and so never takes such a delivery for complete.
+ * <p>A source that has skipped bad blocks adds their ranges to the end, as in {@code "unreadable":"17-18"}.
  *
  * <p>The cursor {@code "offer"} requests a first page too, but lets a large source respond with only this line:
  * <pre>{"offer":"5f3a","records":250000,"state":"whole","inKeyOrder":true}</pre>
- * A node before 0.6.0 refuses that cursor, but only after it has fetched the member list, which it would not do for an
- * unknown field. A source that has made an offer also understands {@code "byIndex":true} and {@code "after":"KEY"}.
+ * A source that has made an offer also understands {@code "byIndex":true} and {@code "after":"KEY"}.
  *
- * <p>From level 8, the last line of a first page or an offer may have {@code "promised"}; see {@link TransferPage}.
+ * <p>The last line of a first page or an offer may have {@code "promised"}; see {@link TransferPage}.
  */
 public final class TransferCodec {
     private static final String OFFER = "offer";

@@ -11,7 +11,7 @@ import java.util.Map;
  * One node's response to a {@link KeysRequest}: a page of the keys that it holds.
  *
  * @param among while the node is receiving key ranges, the members of the ring under which it is known to hold all its
- *     keys. Builds before 0.3.0 send and read only this, not {@code ranges}. Null if the node holds all that it should
+ *     keys. A coordinator then asks another node at once. Null if the node holds all that it should
  * @param ranges while the node is receiving, the key ranges for which its page counts, including those received so far;
  *     null if not reported
  * @param records the records of the first keys, as many as fit into a page. Present only in the local node's response,

@@ -6,7 +6,7 @@ import java.util.zip.CRC32;
 
 /**
  * Lets a node detect that a proxy has changed the key in a path, for example from {@code a/../b} to {@code b}. The checksum is sent in a
- * header, which older nodes ignore. The key itself might not fit in a header.
+ * header. The key itself might not fit in a header.
  */
 public final class KeyChecksum {
     public static final String HEADER = "X-Kvorum-Key-Checksum";

@@ -46,9 +46,6 @@ public record JvmWarnings(List<String> arguments, Predicate<String> isKnown, lon
 
     private static final String PROPERTY_PREFIX = "-Dkvorum.";
 
-    /** Only 0.7.0 reads it. It causes no warning, so that the same flags suit both versions. */
-    private static final String WARM_UP = PROPERTY_PREFIX + "warmUpSeconds";
-
     private static final String CLASS_ARCHIVE = PROPERTY_PREFIX + "classArchive";
     private static final String GRANTED = "-D" + MachineMemory.GRANTED;
     private static final String HEAP_PERCENT = "-D" + MachineMemory.HEAP_PERCENT;
@@ -114,7 +111,7 @@ public record JvmWarnings(List<String> arguments, Predicate<String> isKnown, lon
             return Optional.of("this JVM does not know it. Check its spelling, or remove it.");
         }
         if (name.startsWith(PROPERTY_PREFIX)
-                && !Set.of(GRANTED, HEAP_PERCENT, WARM_UP, CLASS_ARCHIVE).contains(name)) {
+                && !Set.of(GRANTED, HEAP_PERCENT, CLASS_ARCHIVE).contains(name)) {
             return Optional.of("the node has no such system property. For settings, use --set.");
         }
         if (SUPERSEDED.containsKey(name)) {

@@ -199,7 +199,7 @@ public final class FakeHttpNode {
         }
     }
 
-    /** Knows no batches, like the first released version. */
+    /** Refuses batches, as a proxy may. */
     public void refuseBatches() {
         takesBatches = false;
     }

@@ -143,17 +143,6 @@ public final class FakeWatchNode {
             answer(code.status(), null, FakeStore.problem(code).encode());
         }
 
-        /** In the words of release 0.2.0. */
-        public void refuseParameter(String name) {
-            String detail = "The query parameter \"" + name + "\" is not known here; accepted are r, timeoutMs, raw";
-            answer(
-                    400,
-                    null,
-                    FakeStore.problem(FailureCode.INVALID_REQUEST)
-                            .put("detail", detail)
-                            .encode());
-        }
-
         public void awaitHangUp() {
             await(hungUp.future());
         }

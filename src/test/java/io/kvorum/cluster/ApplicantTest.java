@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 
 class ApplicantTest {
 
-    private static final Applicant EMPTY = new Applicant(true, 3, false, null);
-    private static final Applicant FILLED = new Applicant(false, 3, true, "east");
+    private static final Applicant EMPTY = new Applicant(true, 3, false, null, null);
+    private static final Applicant FILLED = new Applicant(false, 3, true, "east", null);
     private static final Topology THREE = founded("abc");
     private static final Member NEW = node("d");
 
@@ -97,7 +97,7 @@ class ApplicantTest {
 
     @Test
     void the_capacity_follows_the_fields_that_earlier_builds_read() {
-        Applicant sized = new Applicant(true, 3, false, "east", new Applicant.StorageCapacity(true, 1234), true);
+        Applicant sized = new Applicant(true, 3, false, "east", new Applicant.StorageCapacity(true, 1234));
 
         assertThat(sized).hasToString("empty=true,n=3,given=false,zone=east,disk=1234,checks=true");
         assertThat(Applicant.parse(sized + ",later=1")).isEqualTo(sized);

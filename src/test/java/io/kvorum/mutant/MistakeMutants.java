@@ -57,7 +57,7 @@ final class MistakeMutants {
                     .in("storage/engine/Metadata.java", "writer.syncedCommit()", "writer.lastCommit()")
                     .caughtByTest("sim.mistakes.DamagedFileSchedulesTest", "the main simulation syncs every write"),
             Mutant.of("missing-file-selects-lww", "A node that has lost `siblings.json` drops its siblings.")
-                    .in("node/state/ConflictSetting.java", " && !listStatesSiblings(directory)", "")
+                    .in("node/state/ConflictSetting.java", " && !statesSiblings(list)", "")
                     .caughtByTest("sim.mistakes.ConflictsSchedulesTest", INTACT),
             Mutant.of("foreign-disk-passes-as-survivor", "A cluster merges with a node on another cluster's disk.")
                     .in("peer/ClusterCheck.java", "requireNoForeignDisk(peer, found);", "")

@@ -82,19 +82,15 @@ class ClusterStatusNodesTest extends NodesTest {
     @Test
     void members_of_other_versions_are_shown_as_far_as_they_tell(Vertx vertx) {
         nodes.start(1);
-        String older =
-                member(vertx, 404, JsonObject.of("type", "urn:kvorum:problem:no_such_route", "code", "no_such_route"));
         String newer = member(
                 vertx,
                 200,
                 new JsonObject().put("state", "moving").put("epoch", 99).put("moons", 3));
         String behind = member(vertx, 200, new JsonObject().put("state", "up").put("epoch", 1));
-        join("older", older);
         join("newer", newer);
         join("behind", behind);
 
         Map<String, JsonObject> members = statusAt("node1");
-        assertThat(members.get("older").getString("state")).isEqualTo("older-version");
         assertThat(members.get("newer").getString("state")).isEqualTo("moving");
         assertThat(members.get("newer").getValue("keys")).isNull();
         assertThat(members.get("behind").getMap())

@@ -10,14 +10,13 @@ import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.PeerCalls;
+import io.kvorum.protocol.PingCodec;
 import io.kvorum.protocol.TransferCodec;
 import io.kvorum.replication.members.IncarnationMonitor;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.replication.transfer.TransferRequest;
-import io.kvorum.replication.transfer.TransferScan;
-import io.kvorum.request.ProblemJson;
 import io.kvorum.ring.Placement;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.NoOpIncarnationStore;
@@ -90,14 +89,11 @@ class PeersTest {
             }
         }
         Buffer body = Buffer.buffer();
-        if (call.path().equals("/internal/transfer")
-                && call.body().toJsonObject().containsKey("cursor")) {
-            body.appendString(
-                    "{\"type\":\"" + ProblemJson.TYPE_PREFIX + "invalid_request\",\"code\":\"invalid_request\"}");
-            return Future.succeededFuture(new Answer(answering, theirs, body, 400));
-        } else if (call.path().equals("/internal/transfer")) {
+        if (call.path().equals("/internal/transfer")) {
             TransferCodec.encodePage(new Slice(List.of(RECORD.line()), List.of(), null, 1), TransferPage.State.WHOLE, 0)
                     .forEach(body::appendBytes);
+        } else if (call.path().equals("/internal/ping")) {
+            body.appendBytes(PingCodec.encode(0));
         } else if (call.path().equals("/internal/replicate")) {
             body.appendString("{\"ok\":true}\n");
         } else {
@@ -137,17 +133,6 @@ class PeersTest {
                 entropy);
         membership.addListener(peers);
         return peers;
-    }
-
-    @Test
-    void released_source_that_refuses_to_make_an_offer_is_asked_for_its_first_page() {
-        TransferRequest request = new TransferRequest(SELF.id(), Rings.members("node1", "node2"), Rings.members(), 0);
-
-        assertThat(peers().transfer(SOURCE, request.with(TransferScan.OFFER), null)
-                        .result()
-                        .records())
-                .containsExactly(RECORD);
-        assertThat(peers().transfer(SOURCE, request, "a/0-1").failed()).isTrue();
     }
 
     @Test

@@ -85,7 +85,7 @@ class SigningWireTest {
                 new SecureEntropy());
         PeerSettings settings = new PeerSettings(
                 "node1", "localhost:1", "kvorum", new Placement(3, 150), 1_000, 10, 10_000, () -> 1 << 20);
-        return new SeedProbe(wire, settings, "", new Applicant(true, 3, false, null), 3)
+        return new SeedProbe(wire, settings, "", new Applicant(true, 3, false, null, null), 3)
                 .look("localhost:2")
                 .result()
                 .state();

@@ -84,15 +84,10 @@ class LocalClusterIT {
         assertThat(localCluster("status").output())
                 .contains("node1 is not running", "node2 is not running", "node3 is ready");
         succeeds("start", "node1");
-        // With this property, 0.7.0 kept the port closed while it warmed up.
-        javaOptions += " -Dkvorum.warmUpSeconds=300";
         succeeds("restart", "node2");
         succeeds("status");
 
-        assertThat(directory.resolve("node2.log"))
-                .content()
-                .contains("Stopped cleanly")
-                .doesNotContain("Warming up", "warmUpSeconds has no effect");
+        assertThat(directory.resolve("node2.log")).content().contains("Stopped cleanly");
         assertThat(directory.resolve("node1.log")).content().doesNotContain("is stopping");
         assertThat(directory.resolve("node3.log")).content().doesNotContain("is stopping");
         succeeds("stop");

@@ -55,7 +55,7 @@ class NginxHealthTest {
 
     @Test
     void sick_node_is_taken_out_once_and_comes_back_when_no_other_is_better() throws Exception {
-        assertThat(probe("echo", 200, 503, 404).output()).contains("reloaded");
+        assertThat(probe("echo", 200, 503, 200).output()).contains("reloaded");
         assertThat(Files.readAllLines(file))
                 .filteredOn(line -> line.contains(" down;"))
                 .singleElement()

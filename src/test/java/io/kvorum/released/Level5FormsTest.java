@@ -68,9 +68,8 @@ class Level5FormsTest {
         return switch (form) {
             case "record" -> described(RecordCodec.decode(first.getBytes(UTF_8)));
             case "members" -> described(Topology.fromJson(first.getBytes(UTF_8)));
-            case "applicant" -> String.valueOf(Applicant.parse(text));
-            case "ping" ->
-                text(PingCodec.encode(PingCodec.decode(Buffer.buffer(text)).orElseThrow()));
+            case "applicant" -> String.valueOf(Applicant.parse(text)).replace(",checks=true", "");
+            case "ping" -> text(PingCodec.encode(PingCodec.decode(Buffer.buffer(text)).orElseThrow()));
             case "transfer" ->
                 PeerCalls.TRANSFER
                         .request()

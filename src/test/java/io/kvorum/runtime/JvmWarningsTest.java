@@ -57,7 +57,7 @@ class JvmWarningsTest {
             strings = {
                 "FILE",
                 "FILE -XX:MaxRAMPercentage=20 -XX:InitialRAMPercentage=2 -Xmn600m",
-                "FILE -Dkvorum.warmUpSeconds=0 -Dkvorum.classArchive=a",
+                "FILE -Dkvorum.classArchive=a",
                 "-XX:+IgnoreUnrecognizedVMOptions -XX:MaxRAM=1g -XX:MaxRAM=900m FILE -XX:SharedArchiveFile=a",
                 "-Xmx616m -Dkvorum.memory=1g -Xss512k -Xlog:gc -ea --add-opens=a/b=c -javaagent:a.jar FILE",
                 "-XX:+UseG1GC -XX:CompileCommand=exclude,a::b FILE",

@@ -26,9 +26,7 @@ public final class Java {
 
     /** Returns a {@code java} command tuned for a process that runs for seconds: C1 only, the serial collector and no warm-up. */
     public static List<String> shortLived(String... arguments) {
-        // The released jar of 0.7.0 would otherwise warm up at each restart.
-        List<String> command = new ArrayList<>(
-                List.of(executable(), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Dkvorum.warmUpSeconds=0"));
+        List<String> command = new ArrayList<>(List.of(executable(), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         if (HAS_HUGE_PAGES) {
             command.add("-XX:+UseTransparentHugePages");
         }

@@ -91,8 +91,7 @@ final class ScheduledBackup {
                 .orElse(null);
         if (!backup.hasVersions()) {
             if (former != null) {
-                warnOfFullBackup(
-                        "the cluster cannot tell which keys have changed. That needs level 7, and a proxy must pass /backup/page");
+                warnOfFullBackup("the cluster cannot tell which keys have changed. A proxy must pass /backup/page");
             }
         } else if (newest == null) {
             if (!older.isEmpty()) {

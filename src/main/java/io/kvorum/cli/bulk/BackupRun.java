@@ -41,7 +41,7 @@ public final class BackupRun {
     }
 
     /**
-     * Whether the cluster serves backup pages. Older nodes lack the route, a cluster refuses it during an upgrade, and a proxy may hide it.
+     * Whether the cluster serves backup pages. A proxy may hide the route.
      * None of that may prevent a backup.
      */
     private boolean probe() {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The long tasks that a membership change waits for. Nodes before 0.6.0 report none. */
+/** The long tasks that a membership change waits for. */
 final class AwaitedTasks {
     static final AwaitedTasks NONE = new AwaitedTasks(Map.of());
 

@@ -91,7 +91,6 @@ final class ExplainText {
                     switch (silent.getString("reason")) {
                         case "no_answer" -> "it did not respond";
                         case "not_ready" -> "it is not ready";
-                        case "older_version" -> "it runs an older version";
                         default -> silent.getString("reason").replace('_', ' ');
                     };
             lines.add("Cannot check " + silent.getString("node") + " for undelivered writes (hints): " + why);

@@ -76,7 +76,7 @@ final class MemberCalls {
                 : Future.succeededFuture(keys);
     }
 
-    /** An older version has neither a status nor voters. */
+    /** Without a status, the keys alone decide. */
     private Future<Settling> withVoters(Settling keys) {
         return keys.isDone()
                 ? anyServer.clusterStatus().map(keys::withVoters).otherwise(keys)

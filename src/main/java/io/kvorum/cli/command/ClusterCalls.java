@@ -227,7 +227,7 @@ public final class ClusterCalls implements Cluster, BackupPages {
     }
 
     /**
-     * Identifies the cluster, if possible. An older node does not report it, and a proxy may hide the route; neither may prevent a backup.
+     * Identifies the cluster, if possible. A proxy may hide the route, which must not prevent a backup.
      */
     @Override
     public Origin origin() {

@@ -206,7 +206,7 @@ public final class FileReplacement implements AutoCloseable {
         syncDirectory(file, isStrict);
     }
 
-    /** Detects that another command has replaced the temporary file. Commands before 0.6.0, for example, ignore the lock. */
+    /** Detects that another command has replaced the temporary file. */
     private void requireOwnFile() throws IOException {
         if (Files.size(next) != channel.size()) {
             keepPart();

@@ -18,7 +18,6 @@ import picocli.CommandLine.Mixin;
             "0:the count was printed, even if it is 0",
             ExitStatusHelp.REFUSED,
             ExitStatusHelp.USAGE,
-            "4:a node runs an older version that does not support listing keys",
             ExitStatusHelp.NO_READ_QUORUM
         },
         footer = {"%nExamples:", "  kvorum count", "  kvorum count user:"})

@@ -154,9 +154,7 @@ public final class GetCommand extends ClientCommand {
     private static String etag(GetResult result) {
         if (result.etag() == null) {
             throw new CliException(
-                    Exit.ERROR,
-                    "error",
-                    "The response has no ETag. Either the node runs an older version, or a proxy removed the header");
+                    Exit.ERROR, "error", "The response has no ETag. A proxy may have removed the header");
         }
         return result.etag();
     }

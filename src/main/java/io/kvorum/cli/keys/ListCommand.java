@@ -22,7 +22,6 @@ import picocli.CommandLine.Option;
             ExitStatusHelp.REFUSED,
             ExitStatusHelp.USAGE,
             "3:the list may be incomplete because too few replicas responded (only with --partial)",
-            "4:a node runs an older version that does not support this command or one of its options",
             "5:no node was reachable, or too few replicas responded in time; the list may be truncated"
         },
         footer = {

@@ -35,7 +35,6 @@ import picocli.CommandLine.Parameters;
             "0:success, even if there are no keys",
             ExitStatusHelp.REFUSED,
             ExitStatusHelp.USAGE,
-            "4:a node runs an older version that does not support listing keys",
             ExitStatusHelp.NO_READ_QUORUM
         },
         footer = {
@@ -118,7 +117,7 @@ public final class UsageCommand extends ClientCommand {
                     .map(quota -> quota.put("node", answer.getString("node")))
                     .toList();
         } catch (KvClientException e) {
-            // An older node has no quotas. Other failures only warn, so that the result of a long scan is not lost.
+            // A proxy may hide the route. Other failures only warn, so that the result of a long scan is not lost.
             if (e.status() != FailureCode.NO_SUCH_ROUTE.status()) {
                 console().tell("warning: cannot read the quotas: " + e.detail());
             }

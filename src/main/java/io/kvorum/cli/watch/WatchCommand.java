@@ -30,7 +30,6 @@ import picocli.CommandLine.Option;
             "0:the program reading the output closed the pipe",
             "1:the node rejected the watch (at startup or later), or the output could not be written",
             ExitStatusHelp.USAGE,
-            "4:a node runs an older version that does not support watches",
             "5:no node was available at startup; use --timeout to wait longer",
             "127:the --exec command could not be started",
             "128+N:interrupted by signal N; Ctrl-C gives 130"

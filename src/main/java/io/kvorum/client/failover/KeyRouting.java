@@ -19,7 +19,7 @@ public final class KeyRouting {
     private final List<Target> targets;
 
     /**
-     * The ranges of each endpoint. An endpoint that has not reported any, such as an older node, counts as a replica of
+     * The ranges of each endpoint. An endpoint that has not reported any counts as a replica of
      * all keys.
      */
     private final Map<Endpoint, NodeRanges> held;

@@ -13,10 +13,10 @@ import java.util.Optional;
  * A node's response to {@code GET /cluster/ranges}.
  *
  * @param all the key ranges of which the node is a replica
- * @param first those of which it is the first replica; none before 0.4.0
+ * @param first those of which it is the first replica
  * @param clusterId empty until the cluster has one
- * @param address the node's advertised address; empty unless it is a member, and before 0.6.0
- * @param members the advertised addresses of all members; none before 0.6.0
+ * @param address the node's advertised address; empty unless it is a member
+ * @param members the advertised addresses of all members
  */
 public record NodeRanges(KeyRanges all, KeyRanges first, String clusterId, String address, List<String> members) {
     /** The request. It yields nothing for any other response, such as a proxy's page, which is no reason to consider the endpoint down. */

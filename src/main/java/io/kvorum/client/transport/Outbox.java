@@ -321,11 +321,10 @@ final class Outbox {
                 queueing.record(onlyReads, now - leftNanos);
                 pipelining.served(onlyReads, leftNanos, now);
             }
-            if (end != SharedBatch.End.DONE) {
+            if (end == SharedBatch.End.REFUSED) {
                 takesBatches = false;
                 nextProbeNanos = transport.nowNanos() + PROBE_NANOS;
-            }
-            if (end == SharedBatch.End.REFUSED) {
+
                 for (int i = calls.size() - 1; i >= 0; i--) {
                     calls.get(i).returned();
                     waiting.addFirst(calls.get(i));

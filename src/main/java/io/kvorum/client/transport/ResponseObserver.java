@@ -40,7 +40,7 @@ final class ResponseObserver {
 
     /**
      * Processes the headers of a response to a key operation. A healthy node that reports no time accepts no write ids,
-     * for example after a restore into an older release, so the client stops sending them.
+     * for example after a change to siblings, so the client stops sending them.
      */
     void observeKeyResponse(Endpoint endpoint, HttpClientResponse response, long sentNanos) {
         MultiMap headers = response.headers();

@@ -52,11 +52,6 @@ final class SharedBatch {
         /** Each call has received its response or failure. */
         DONE,
         /**
-         * Each call has received its response or failure, but from an older node, which returns results in the order of
-         * the items.
-         */
-        IN_ORDER,
-        /**
          * The batch as a whole was rejected, and no item was run. No call has been told, and each may still succeed
          * when sent alone.
          */
@@ -205,14 +200,9 @@ final class SharedBatch {
         results++;
         int status = result.isOk() ? 200 : status(result.body());
         if (result.item() == 0) {
-            // A load balancer may route to nodes of several releases. An object with neither an item number nor a
-            // status is not the result of any call.
-            if (status == 0) {
-                return;
-            }
-            end = End.IN_ORDER;
+            return;
         }
-        for (Outbox.Call call : take((result.item() == 0 ? results : result.item()) - 1)) {
+        for (Outbox.Call call : take(result.item() - 1)) {
             if (result.body() == null) {
                 call.failed(transport.downloads().bodyTooLarge());
             } else if (status == 0) {

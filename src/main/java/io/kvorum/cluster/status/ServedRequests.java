@@ -8,8 +8,8 @@ import java.util.List;
  * @param read GET and HEAD of one key
  * @param write PUT, DELETE and PATCH of one key
  * @param batch batches, each counted once regardless of its size
- * @param batchRead the reads inside batches; null from a node before 0.6.0
- * @param batchWrite the writes inside batches; null from a node before 0.6.0
+ * @param batchRead the reads inside batches; null if not reported
+ * @param batchWrite the writes inside batches; null if not reported
  */
 public record ServedRequests(Counts read, Counts write, Counts batch, Counts batchRead, Counts batchWrite) {
     /**

@@ -125,7 +125,7 @@ final class StatusSummary {
     }
 
     private static boolean answers(MemberStatus node) {
-        return node.status() != null || node.state().equals(MemberStatus.OLDER_VERSION);
+        return node.status() != null;
     }
 
     private static boolean reads(MemberStatus node) {

@@ -147,7 +147,7 @@ final class HealingRule {
             return Optional.of(new Obstacle(id + " has damaged files too", Obstacle.Kind.DAMAGE));
         }
         if (status.healing() == null || status.settings() == null) {
-            return Obstacle.passing(id + " runs an older version, which does not report damage");
+            return Obstacle.passing(id + " has not reported whether its files are intact");
         }
         if (status.epoch() != members.epoch()) {
             return Obstacle.passing(id + " has another member list");

@@ -22,7 +22,7 @@ public record BucketDigests(long scan, long records, long[] digests) {
     /** Sends a request to any member, including this node. */
     @FunctionalInterface
     public interface Source {
-        /** Yields the node's response. Fails with NO_SUCH_ROUTE at a node older than 0.4.0. */
+        /** Yields the node's response. */
         Future<BucketDigests> ask(String node, Request request);
     }
 }

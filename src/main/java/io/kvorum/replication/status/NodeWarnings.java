@@ -25,7 +25,6 @@ public final class NodeWarnings {
     public static List<String> of(Map<String, NodeStatus> statuses, Predicate<String> isMember) {
         SortedMap<String, List<QuotaStatus>> quotas = new TreeMap<>();
         statuses.forEach((id, status) -> {
-            // Versions before 0.6.0 do not report their quotas.
             if (status.quotas() != null) {
                 quotas.put(id, status.quotas());
             }

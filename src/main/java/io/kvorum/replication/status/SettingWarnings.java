@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 public final class SettingWarnings {
     private final SortedMap<String, SettingsStatus> byNode = new TreeMap<>(NodeNames.ORDER);
 
-    /** @param statuses those of the nodes that responded, by id. Versions before 0.7.0 report no settings */
+    /** @param statuses those of the nodes that responded, by id */
     public SettingWarnings(Map<String, NodeStatus> statuses) {
         statuses.forEach((id, status) -> {
             if (status.settings() != null) {

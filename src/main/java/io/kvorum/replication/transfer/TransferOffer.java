@@ -2,7 +2,7 @@ package io.kvorum.replication.transfer;
 
 /**
  * What a source says instead of sending all its records, if they fill more than one page. The receiver then asks only
- * for those that it lacks ({@link DifferencePull}). From level 7.
+ * for those that it lacks ({@link DifferencePull}).
  *
  * @param incarnation changes when the source restarts, or detects a loss of data
  * @param state how complete the source's records are

@@ -34,8 +34,7 @@ public final class JournalMessages {
     /**
      * A member's state of a key, as of the position in the response.
      *
-     * @param digest the digest of the member's durable record. Null if only a quorum read can tell what to show, and
-     *     from builds before 0.5.0
+     * @param digest the digest of the member's durable record. Null if only a quorum read can tell what to show
      * @param isReserved whether the digest is that of a reserved record. It then counts only with a voter list, because
      *     a mere copy of such a record is no Paxos vote
      * @param voterList the list under which the member had a vote on the reserved key while it read the record. Null

@@ -12,7 +12,7 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * A time on disk that is later than every Paxos promise which the node's records lack. Exists from level 8 on.
+ * A time on disk that is later than every Paxos promise which the node's records lack.
  *
  * <p>The horizon moves twice a second under load, so it is overwritten in place, off the log's thread. It has two
  * files, which are written in turn, so that a crash tears at most one. Used on the store's thread.

@@ -31,7 +31,7 @@ const MAX_SEPARATE = 3;
  * @param {number} nodes how many are in that state
  */
 function inWords(state, nodes) {
-  const words = SICK.get(state) ?? `is ${state === 'older-version' ? 'of an older version' : state}`;
+  const words = SICK.get(state) ?? `is ${state}`;
   return nodes === 1 ? words : words.replace(/^is/, 'are').replace(/^has/, 'have');
 }
 

@@ -103,12 +103,6 @@ class ClusterCommandsTest extends CliTest {
     }
 
     @Test
-    void status_of_a_node_of_an_older_version_says_to_ask_another() {
-        node.failWith(FailureCode.NO_SUCH_ROUTE);
-        assertThat(run("cluster", "status").failed(1, "no_such_route").err()).contains("--server");
-    }
-
-    @Test
     void zones_are_listed_where_a_node_has_one() {
         JsonObject zoned = members.copy();
         zoned.getJsonArray("nodes").getJsonObject(0).put("zone", "eu-1");

@@ -16,7 +16,7 @@ class ExplainCommandTest extends CliTest {
                {"kind":"value","etag":"a@1:2","value":{"format":"text","preview":"\\u001b[31m\\n","bytes":6}},
                {"kind":"tombstone","etag":"a@1:1","value":null}]}},
               {"node":"c","state":"stale","record":null}],
-             "hints":[{"keeper":"a","replica":"c"}],"hintsUnknown":[{"node":"b","reason":"older_version"}]}
+             "hints":[{"keeper":"a","replica":"c"}],"hintsUnknown":[{"node":"b","reason":"no_answer"}]}
             """);
 
     @Test
@@ -31,7 +31,7 @@ class ExplainCommandTest extends CliTest {
                         "c        stale    -      -        nothing",
                         "a has vector clock {\"a@1\":2} and Paxos promise 5.00000",
                         "a holds an undelivered write (hint) for c",
-                        "Cannot check b for undelivered writes (hints): it runs an older version",
+                        "Cannot check b for undelivered writes (hints): it did not respond",
                         "9      b     x     skipped: zone already has enough replicas",
                         "10     c     y     replica 2",
                         "After the layout change, with n=1 w=1 r=1:");

@@ -165,10 +165,6 @@ class WatchCommandTest {
         Supplier<Outcome> full = kvorum("watch");
         node.next().refuse(FailureCode.TOO_MANY_FOLLOWERS);
         full.get().failed(5, "too_many_followers");
-
-        Supplier<Outcome> old = kvorum("watch");
-        node.next().refuseParameter("watch");
-        old.get().failed(4, "level_not_reached");
     }
 
     @Test

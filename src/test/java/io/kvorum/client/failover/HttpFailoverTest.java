@@ -100,19 +100,6 @@ class HttpFailoverTest {
     }
 
     @Test
-    void a_node_that_knows_no_batches_gets_the_requests_one_by_one() {
-        first.refuseBatches();
-        List<BatchOutcome> outcomes = await(client.batch(List.of(
-                BatchRequest.put("a", "1"),
-                BatchRequest.put("a", "2"),
-                BatchRequest.get("a"),
-                BatchRequest.put("!disk_full", "1"))));
-        assertThat(outcomes.get(2).got().text()).isEqualTo("2");
-        assertThat(outcomes.get(3).failure()).isInstanceOf(UnavailableException.class);
-        assertThat(first.requests()).hasSize(5);
-    }
-
-    @Test
     void a_stream_of_keys_goes_on_at_the_next_node_when_one_dies() {
         for (int i = 0; i < 1500; i++) {
             first.store().put(new JsonObject().put("key", "k" + i).put("value", "v"));

@@ -272,18 +272,6 @@ class BatchingTest {
     }
 
     @Test
-    void an_older_node_behind_the_same_endpoint_is_understood_and_ends_the_batches() {
-        hold();
-        List<Future<PutResult>> puts = List.of(client.put("a", "1"), client.put("b", "1"));
-        HttpServerRequest batch = release();
-        client.put("c", "1");
-        client.put("d", "1");
-        batch.response().end("[{\"status\":200,\"key\":\"a\"},\n{\"status\":200,\"key\":\"b\"}]");
-        await(Future.all(puts));
-        assertThat(answer(next())).isEqualTo("PUT /kv/c");
-    }
-
-    @Test
     void calls_leave_in_their_order_and_a_batch_has_each_key_once_and_no_large_value() {
         hold();
         List.of("a", "b", "a", "c").forEach(key -> client.put(key, "1"));

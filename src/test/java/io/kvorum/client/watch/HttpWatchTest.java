@@ -4,7 +4,6 @@ import static io.kvorum.testing.Futures.await;
 import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.client.ConflictException;
 import io.kvorum.client.FakeStore;
 import io.kvorum.client.FakeWatchNode;
 import io.kvorum.client.FakeWatchNode.Call;
@@ -184,20 +183,6 @@ class HttpWatchTest {
         second.next().raw("retry: 1000\n\n").breakOff();
         assertThat(awaitFailure(heard.end(), UnavailableException.class).code())
                 .contains(FailureCode.TOO_MANY_FOLLOWERS);
-    }
-
-    @Test
-    void a_node_of_an_older_release_is_named_as_such() {
-        HeardEvents heard = watch(APP);
-        first.next().refuseParameter("watch");
-        Future<GetResult> read = client.get("k", GetOptions.DEFAULT.waitForValue(LONG));
-        first.next().refuseParameter("wait");
-
-        for (Future<?> refused : List.of(heard.end(), read)) {
-            ConflictException failure = awaitFailure(refused, ConflictException.class);
-            assertThat(failure.code()).contains(FailureCode.LEVEL_NOT_REACHED);
-            assertThat(failure).hasMessageContaining("Upgrade all nodes");
-        }
     }
 
     @Test

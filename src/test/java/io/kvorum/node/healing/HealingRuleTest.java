@@ -147,7 +147,7 @@ class HealingRuleTest {
     void every_replica_must_serve_and_report() {
         assertThat(describe(rule().obstacleAmong(Map.of("node2", intact(UP)))))
                 .isEqualTo("waits: node3 is not serving");
-        assertThat(beside(UP)).startsWith("waits: node3 runs an older version");
+        assertThat(beside(UP)).startsWith("waits: node3 has not reported whether");
         assertThat(beside(intact(basic(NodeStatus.UP, 2, VotingStatus.READY))))
                 .isEqualTo("waits: node3 has another member list");
         assertThat(beside(NodeStatuses.withHealing(UP, Sickness.DISK_HUNG, null, MAJORITIES, HealingStatus.INTACT)))

@@ -83,7 +83,7 @@ class DiscoveryTest {
                         this::answer,
                         settings,
                         "build=2,speaks=2,requires=1,uses=1",
-                        new Applicant(true, 3, false, null),
+                        new Applicant(true, 3, false, null, null),
                         arrival.peers().size() + 1),
                 time.scheduler(),
                 time.clock(),

@@ -2,8 +2,6 @@ package io.kvorum.replication.digest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.failure.FailureCode;
-import io.kvorum.failure.KvorumException;
 import io.kvorum.replication.Scope;
 import io.kvorum.ring.Buckets;
 import io.kvorum.ring.KeyHash;
@@ -161,14 +159,5 @@ class DifferingBucketsTest {
         narrowed((node, request) -> Future.succeededFuture(new BucketDigests(1, 0, null)));
 
         assertThat(reports).isGreaterThan(100);
-    }
-
-    @Test
-    void whole_sections_are_left_with_a_released_node() {
-        miss(10, 1_000_000);
-        KvorumException refusal = new KvorumException(FailureCode.NO_SUCH_ROUTE, "no such route");
-
-        assertThat(narrowed((node, request) -> Future.failedFuture(refusal)).result())
-                .isEqualTo(sections);
     }
 }

@@ -123,10 +123,10 @@ class ExplainerTest {
     void silent_nodes_are_told_with_their_reason() {
         hold(NEW, "a", "b");
         held.put("c", failure(FailureCode.NOT_READY));
-        hints.put("b", failure(FailureCode.NO_SUCH_ROUTE));
+        hints.put("b", failure(FailureCode.UNAVAILABLE));
         assertThat(explain().summary())
                 .isEqualTo("2 of 3 replicas answered, and they agree: a read would return \"green\". c is not ready.");
-        assertThat(explain().hintsUnknown().get("b").reason()).isEqualTo(Reason.OLDER_VERSION);
+        assertThat(explain().hintsUnknown().get("b").reason()).isEqualTo(Reason.NO_ANSWER);
         held.put("b", failure(FailureCode.UNAVAILABLE));
         assertThat(explain().read().outcome()).isEqualTo(Outcome.UNAVAILABLE);
         assertThat(explain().agreement()).isEqualTo(Agreement.UNKNOWN);

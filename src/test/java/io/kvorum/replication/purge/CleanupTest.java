@@ -15,6 +15,7 @@ import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
 import io.kvorum.replication.Scope;
+import io.kvorum.replication.digest.BucketDigests;
 import io.kvorum.replication.digest.Differences;
 import io.kvorum.replication.task.TaskKind;
 import io.kvorum.replication.walk.RecordWalk;
@@ -84,8 +85,7 @@ class CleanupTest {
                     new Scope(time.scheduler())),
             new Cleanup.Host(
                     storage,
-                    new Differences.Ports(
-                            "node1", this::digests, (node, request) -> failure(FailureCode.NO_SUCH_ROUTE), 0),
+                    new Differences.Ports("node1", this::digests, this::scan, 0),
                     () -> layout,
                     () -> isConfirmed,
                     () -> kept,
@@ -171,6 +171,16 @@ class CleanupTest {
 
     private static <T> Future<T> failure(FailureCode code) {
         return Future.failedFuture(new KvorumException(code, "refused"));
+    }
+
+    private Future<BucketDigests> scan(String node, BucketDigests.Request request) {
+        Buckets buckets = request.buckets();
+        List<Record> found = nodes.held.get(node).values().stream()
+                .filter(record -> buckets.ranges().contains(record.key()))
+                .toList();
+        long[] digests = new long[buckets.count()];
+        found.forEach(record -> digests[buckets.at(KeyHash.hash(record.key()))] ^= record.hashCode());
+        return Future.succeededFuture(new BucketDigests(1, found.size(), digests));
     }
 
     private Future<long[]> digests(String node, Buckets buckets) {

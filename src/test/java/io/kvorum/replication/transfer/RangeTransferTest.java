@@ -410,16 +410,13 @@ class RangeTransferTest {
     }
 
     @Test
-    void a_released_source_that_fails_begins_again_with_backoff() {
+    void a_source_that_fails_is_asked_for_the_same_page_after_a_backoff() {
         joining();
         call("node1").promise().complete(new TransferPage(List.of(RECORD), "0-1", 0, null));
         call("node1").promise().fail("reset");
         assertThat(calls).hasSize(4);
         time.advance(100);
-        assertThat(call("node1").cursor()).isNull();
-        end("node1", RECORD);
-        end("node2");
-        assertThat(readGate.isClosed()).isFalse();
+        assertThat(call("node1").cursor()).isEqualTo("0-1");
     }
 
     @Test

@@ -99,7 +99,7 @@ public final class SimProcess {
     private boolean reportsSickness;
     /** Whether responses to peers announce a shutdown. */
     private boolean isDraining;
-    /** Null unless the node heals itself. Its status then says nothing of damage, like that of an older release. */
+    /** Null unless the node heals itself. Its status then says nothing of damage. */
     private HealingWait healing;
     /** This and the following fields are null until startup reaches them. */
     private Executor storeThread;

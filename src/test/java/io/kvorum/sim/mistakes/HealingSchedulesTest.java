@@ -64,7 +64,7 @@ class HealingSchedulesTest {
         bootstrap(1, 3);
         restartDamaged(3);
         site.advance(30_000);
-        assertThat(site.node(3).process().healingStatus().obstacle()).contains("node2 runs an older version");
+        assertThat(site.node(3).process().healingStatus().obstacle()).contains("node2 has not reported whether");
         awaitRefusal(3, 30, 0);
     }
 

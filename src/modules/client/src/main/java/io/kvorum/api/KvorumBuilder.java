@@ -125,7 +125,7 @@ public final class KvorumBuilder {
     /**
      * Sets whether a write is retried when its outcome is unknown; true by default. A conditional write, add or take
      * still applies at most once. Each attempt of a plain write can apply, but a retry never undoes a later write
-     * of this client. This has no effect below cluster level 6, with siblings, or with one connection.
+     * of this client. This has no effect with siblings or with one connection.
      */
     public KvorumBuilder retryWrites(boolean on) {
         return with(options.retryWrites(on));
