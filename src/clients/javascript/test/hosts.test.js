@@ -134,13 +134,15 @@ for (const [failure, hook] of Object.entries({
   });
 }
 
-test('an add that a hooked fetch has resent is never reported as safe to repeat', async (t) => {
-  const node = await mock(t, () => node.end());
-  const builtIn = fetch;
-  replaceFetch(t, (url, init) => builtIn(url, init).catch(() => builtIn(url, init)));
-  await assert.rejects(connect(t, [node]).add('k'), { name: 'UnknownOutcomeError' });
-  assert.deepEqual(node.items.map(({ id, first }) => [Boolean(id), first]), [[true, undefined]]);
-});
+for (const retryWrites of [true, false]) {
+  test(`an add ${retryWrites ? 'with' : 'without'} an id that a hooked fetch has resent is not reported as safe to repeat`, async (t) => {
+    const node = await mock(t, () => node.end());
+    const builtIn = fetch;
+    replaceFetch(t, (url, init) => builtIn(url, init).catch(() => builtIn(url, init)));
+    await assert.rejects(connect(t, [node], { retryWrites }).add('k'), { name: 'UnknownOutcomeError' });
+    assert.deepEqual(node.items.map(({ id, first }) => [Boolean(id), first]), [[retryWrites, undefined]]);
+  });
+}
 
 test('a token file may have the mark of UTF-8, and the error for another encoding names it', async (t) => {
   const [node, directory] = [await mock(t), await mkdtemp(`${tmpdir()}/kvorum-`)];
