@@ -33,10 +33,7 @@ final class CsvFlags {
     @Option(names = "--type-column", paramLabel = "NAME", description = "CSV column containing the content types.")
     private String type;
 
-    @Option(
-            names = "--ignore-column",
-            paramLabel = "NAME",
-            description = "Skip this CSV column without a warning. Can be repeated.")
+    @Option(names = "--ignore-column", paramLabel = "NAME", description = "Skip this CSV column. Can be repeated.")
     private List<String> ignored = new ArrayList<>();
 
     @Option(

@@ -1,5 +1,7 @@
 package io.kvorum.cli.backup;
 
+import io.kvorum.failure.KvorumException;
+import io.kvorum.cli.format.EtcdLeases;
 import io.kvorum.cli.bulk.ImportRun;
 import io.kvorum.cli.bulk.ImportRun.Mode;
 import io.kvorum.cli.command.ClientCommand;
@@ -86,6 +88,13 @@ public final class ImportCommand extends ClientCommand {
             description = "Accept etcd output that contains only keys, and import each key with an empty value.")
     private boolean emptyValues;
 
+    @Option(
+            names = "--leases",
+            paramLabel = "skip|none|TTL",
+            description = "What to do with keys that have an etcd lease: skip them as expired, give them no TTL, or"
+                    + " give them a TTL such as 10m.")
+    private String leases;
+
     @Mixin
     private DiscoverOption discover;
 
@@ -95,7 +104,7 @@ public final class ImportCommand extends ClientCommand {
 
     @Override
     protected void execute() {
-        ImportOptions options = new ImportOptions(encoding, format, csv.options(), partial, emptyValues);
+        ImportOptions options = new ImportOptions(encoding, format, csv.options(), partial, emptyValues, leases());
         ExpiryItems.TtlUnit unit = ttlUnit == null && csv.namesTtlInMillis() ? ExpiryItems.TtlUnit.MS : ttlUnit;
         askOften(cluster -> FileFailures.named("Reading", Input.name(file), () -> {
             cluster.requireOneCluster();
@@ -113,5 +122,13 @@ public final class ImportCommand extends ClientCommand {
                 console().println("imported " + KeyImport.summary(run, ""));
             }
         }));
+    }
+
+    private EtcdLeases leases() {
+        try {
+            return leases == null ? null : new EtcdLeases(leases);
+        } catch (KvorumException e) {
+            throw usage("--leases must be skip, none or a TTL such as 10m, got \"" + leases + "\"");
+        }
     }
 }

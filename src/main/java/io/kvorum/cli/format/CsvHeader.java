@@ -9,10 +9,16 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** The header row of a CSV file, which determines what each column holds. */
 final class CsvHeader {
+    /** Finds the words for an expiry in headings such as {@code expires_at}, {@code validUntil} and {@code ttl_ms}. */
+    private static final Pattern EXPIRY = Pattern.compile("(?i:expir|lifetime|time.?to.?live|max.?age|deadline"
+            + "|valid.?(?:to|till?|thru|through|for)(?![a-z])|not.?after|(?:end|delete|purge)s?.?(?:at|after)$)"
+            + "|(?:(?<![A-Za-z])|(?<=[a-z])(?=[A-Z]))(?i:p?ttl|exp|until|lease|timeout)(?![a-z])");
+
     private final List<String> headings;
     private final CsvOptions options;
 
@@ -58,7 +64,27 @@ final class CsvHeader {
             }
             columns.put(column, places.get(0));
         }
+        if (!columns.containsKey(Column.EXPIRES) && !columns.containsKey(Column.TTL)) {
+            requireNoUnreadExpiry(columns);
+        }
         return columns;
+    }
+
+    /** Without its expiry, a session or token of another store would be valid forever. */
+    private void requireNoUnreadExpiry(Map<Column, Integer> read) throws IOException {
+        for (int place = 0; place < headings.size(); place++) {
+            String heading = headings.get(place);
+            if (isUnread(place, read) && EXPIRY.matcher(heading).find()) {
+                String argument = heading.matches("[\\w.-]+") ? heading : "'" + heading + "'";
+                throw new IOException("the column \"" + heading + "\" may say when the keys expire. Use \""
+                        + Column.EXPIRES.flag + " " + argument + "\" if it holds times, \"" + Column.TTL.flag + " "
+                        + argument + "\" if it holds TTLs, or \"--ignore-column " + argument + "\" to skip it");
+            }
+        }
+    }
+
+    private boolean isUnread(int place, Map<Column, Integer> read) {
+        return !read.containsValue(place) && !options.ignores(headings.get(place));
     }
 
     /**
@@ -68,7 +94,7 @@ final class CsvHeader {
      */
     List<String> unread(Map<Column, Integer> read, BitSet filled) {
         return IntStream.range(0, headings.size())
-                .filter(place -> !read.containsValue(place) && !options.ignores(headings.get(place)))
+                .filter(place -> isUnread(place, read))
                 .filter(place -> filled.get(place) || !headings.get(place).isEmpty())
                 .mapToObj(place ->
                         headings.get(place).isEmpty() ? "number " + (place + 1) : RawJson.string(headings.get(place)))

@@ -72,7 +72,7 @@ public final class Formats {
             }
             case ETCD -> {
                 checkPage(head, EtcdItems.ARRAY, options);
-                yield new EtcdItems(source, options);
+                yield EtcdItems.open(source, options);
             }
             case CSV -> table(source, options.csv());
         };

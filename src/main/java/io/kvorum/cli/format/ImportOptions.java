@@ -9,6 +9,7 @@ import java.nio.charset.Charset;
  * @param format null to detect it
  * @param partial whether to accept a file that is marked as incomplete
  * @param emptyValues whether etcd output without any value means empty values
+ * @param leases null if the user has not chosen
  */
 public record ImportOptions(
-        Charset encoding, FileFormat format, CsvOptions csv, boolean partial, boolean emptyValues) {}
+        Charset encoding, FileFormat format, CsvOptions csv, boolean partial, boolean emptyValues, EtcdLeases leases) {}

@@ -21,6 +21,16 @@ class ImportCommandTest extends CliTest {
     }
 
     @Test
+    void leased_etcd_keys_need_a_valid_choice() {
+        stdin = "{\"header\":{},\"kvs\":[{\"key\":\"YQ==\",\"value\":\"MQ==\",\"lease\":7}]}"
+                .getBytes(StandardCharsets.UTF_8);
+        assertThat(run("import", "-").failed(1, "error").err()).contains("--leases");
+        run("import", "-", "--leases", "keep").failed(2, "usage");
+        assertThat(run("import", "-", "--leases", "skip").succeeded().out()).contains("skipped 1 expired");
+        assertThat(node.requests()).isEmpty();
+    }
+
+    @Test
     void a_time_without_a_zone_is_read_in_the_zone_of_the_flag() {
         stdin = "key,value,expires\na,1,2020-01-01 00:00:00\n".getBytes(StandardCharsets.UTF_8);
         assertThat(run("import", "-").err()).contains("line 2", "--time-zone");

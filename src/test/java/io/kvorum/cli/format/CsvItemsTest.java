@@ -14,6 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tables that can be read in two ways. */
 class CsvItemsTest {
@@ -106,11 +107,27 @@ class CsvItemsTest {
 
     @Test
     void columns_that_are_not_read_are_named_unless_a_flag_leaves_them_out() throws IOException {
-        assertThat(read("id,key,value,expires_at,,\n7,a,1,2030-01-01,x,\n", columns(Map.of(), "ID")))
+        assertThat(read("id,key,value,created_at,,\n7,a,1,2030-01-01,x,\n", columns(Map.of(), "ID")))
                 .hasSize(2)
                 .startsWith(PLAIN)
                 .last()
                 .asString()
-                .startsWith("ignored the columns \"expires_at\" and number 5. Use --expires-column");
+                .startsWith("ignored the columns \"created_at\" and number 5. Use --expires-column");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"expires_at", "Expiry Date", "validUntil", "VALID_TO", "pttl", "ttl_ms", "exp", "max-age"})
+    void a_column_that_may_hold_an_expiry_is_refused_until_a_flag_decides(String heading) throws IOException {
+        String table = "key,value," + heading + "\na,1,5m\n";
+        assertThatThrownBy(() -> Imports.open(table, NO_FLAGS))
+                .hasMessageContainingAll(heading, "--expires-column", "--ttl-column", "--ignore-column");
+        assertThat(read(table, columns(Map.of(), heading))).containsExactly(PLAIN);
+        assertThat(read(table, columns(Map.of(Column.TTL, heading)))).containsExactly(EXPIRING);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bottles", "release", "export", "Expense", "valid_token", "settled"})
+    void a_heading_that_only_contains_such_letters_stops_nothing(String heading) throws IOException {
+        assertThat(read("key,value," + heading + "\na,1,x\n", NO_FLAGS)).startsWith(PLAIN);
     }
 }

@@ -36,7 +36,7 @@ class FormatsTest {
     }
 
     private static List<String> read(String file, FileFormat format) throws IOException {
-        return Imports.read(file, new ImportOptions(null, format, CsvOptions.NONE, false, false));
+        return Imports.read(file, new ImportOptions(null, format, CsvOptions.NONE, false, false, null));
     }
 
     @ParameterizedTest
@@ -297,7 +297,7 @@ class FormatsTest {
                 .startsWith("3: key \"b\": the text is not valid UTF-8")
                 .contains("windows-1252");
         assertThat(Imports.read(
-                        file, new ImportOptions(Charset.forName("windows-1252"), null, CsvOptions.NONE, false, false)))
+                        file, new ImportOptions(Charset.forName("windows-1252"), null, CsvOptions.NONE, false, false, null)))
                 .containsExactly("{\"key\":\"a\",\"value\":\"1\"}", "{\"key\":\"b\",\"value\":\"zwölf\"}");
     }
 

@@ -18,7 +18,7 @@ public final class Imports {
     private Imports() {}
 
     static ImportOptions csv(CsvOptions options) {
-        return new ImportOptions(null, null, options, false, false);
+        return new ImportOptions(null, null, options, false, false, null);
     }
 
     static ImportOptions columns(Map<Column, String> named, String... ignored) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,7 +26,7 @@ class OtherStoresTest {
             })
     void output_that_a_limit_has_cut_is_refused_before_its_first_key(String file) throws IOException {
         assertThatThrownBy(() -> Imports.open(file, NO_FLAGS)).hasMessageContainingAll("--limit", "--partial");
-        assertThat(read(file, new ImportOptions(null, null, CsvOptions.NONE, true, false)))
+        assertThat(read(file, new ImportOptions(null, null, CsvOptions.NONE, true, false, null)))
                 .containsExactly(ONE);
     }
 
@@ -42,7 +43,7 @@ class OtherStoresTest {
         String file = ETCD + "\"kvs\":[" + (A + "},").repeat(keys - 1) + A + "}],\"count\":" + keys + "}";
         assertThatThrownBy(() -> Imports.open(file, NO_FLAGS).next())
                 .hasMessageContainingAll("--keys-only", "--empty-values");
-        assertThat(read(file, new ImportOptions(null, null, CsvOptions.NONE, false, true)))
+        assertThat(read(file, new ImportOptions(null, null, CsvOptions.NONE, false, true, null)))
                 .hasSize(keys)
                 .containsOnly(EMPTY);
     }
@@ -61,14 +62,30 @@ class OtherStoresTest {
 
     @Test
     void what_cannot_be_taken_of_etcd_is_named() throws IOException {
-        String kvs = A + ",\"value\":\"?\"},{\"key\":\"/w==\"}," + A + ",\"value\":\"MQ==\",\"lease\":7587}";
+        String kvs = A + ",\"value\":\"?\"},{\"key\":\"/w==\"}," + A + ",\"value\":\"MQ==\",\"lease\":0}";
         assertThat(read(ETCD + "\"kvs\":[" + kvs + "]}", NO_FLAGS))
                 .containsExactly(
                         "1: key \"a\": field \"value\" is not valid base64",
                         "1: key \"/w==\": the base64 key does not decode to valid UTF-8",
-                        ONE,
-                        "1 key with an etcd lease will not expire in Kvorum, because the export does not include"
-                                + " lease expiry times");
+                        ONE);
+    }
+
+    @Test
+    void a_lease_at_the_end_is_refused_before_the_first_key_until_a_flag_decides() throws IOException {
+        String plain = A + ",\"value\":\"MQ==\"}";
+        String file = ETCD + "\"kvs\":[" + (plain + ",").repeat(2_000) + A + ",\"value\":\"MQ==\",\"lease\":7587}]}";
+        assertThatThrownBy(() -> Imports.open(file, NO_FLAGS)).hasMessageContainingAll("1 key has", "--leases skip");
+
+        assertThat(read(file, leases("skip"))).hasSize(2_000).containsOnly(ONE);
+        for (String ttl : List.of("10m", "none")) {
+            assertThat(read(file, leases(ttl)))
+                    .hasSize(2_001)
+                    .endsWith(ONE, "{\"ttl\":\"" + ttl + "\",\"key\":\"a\",\"value\":\"1\"}");
+        }
+    }
+
+    private static ImportOptions leases(String choice) {
+        return new ImportOptions(null, null, CsvOptions.NONE, false, false, new EtcdLeases(choice));
     }
 
     @Test
