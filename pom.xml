@@ -62,6 +62,7 @@
     <hash4j.version>0.31.0</hash4j.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <fastcsv.version>4.4.0</fastcsv.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <jna.version>5.18.1</jna.version>
     <preact.version>10.28.0</preact.version>
     <uplot.version>1.6.30</uplot.version>

@@ -1,18 +1,18 @@
 package io.kvorum.cli.backup;
 
-import io.kvorum.failure.KvorumException;
-import io.kvorum.cli.format.EtcdLeases;
 import io.kvorum.cli.bulk.ImportRun;
 import io.kvorum.cli.bulk.ImportRun.Mode;
 import io.kvorum.cli.command.ClientCommand;
 import io.kvorum.cli.command.ExitStatusHelp;
 import io.kvorum.cli.command.FileFailures;
 import io.kvorum.cli.entry.Items;
+import io.kvorum.cli.format.EtcdLeases;
 import io.kvorum.cli.format.ExpiryItems;
 import io.kvorum.cli.format.FileFormat;
 import io.kvorum.cli.format.Formats;
 import io.kvorum.cli.format.ImportOptions;
 import io.kvorum.cli.terminal.Console;
+import io.kvorum.failure.KvorumException;
 import java.nio.charset.Charset;
 import java.time.ZoneId;
 import picocli.CommandLine.Command;
@@ -52,7 +52,7 @@ public final class ImportCommand extends ClientCommand {
     @Option(
             names = "--encoding",
             paramLabel = "NAME",
-            description = "The file's character encoding, if it is neither UTF-8 nor UTF-16.")
+            description = "The file's character encoding, if it is not UTF-8 and has no byte order mark.")
     private Charset encoding;
 
     @Option(

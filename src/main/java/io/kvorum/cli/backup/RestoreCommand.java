@@ -14,6 +14,7 @@ import io.kvorum.cli.command.FileFailures;
 import io.kvorum.cli.command.KeyArgument;
 import io.kvorum.cli.command.TypedPath;
 import io.kvorum.cli.entry.Pace;
+import io.kvorum.cli.entry.TextSource;
 import io.kvorum.cli.format.SetAsideItems;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.KeySpelling;
@@ -138,7 +139,7 @@ public final class RestoreCommand extends ClientCommand {
             discover.applyTo(cluster, console());
             String source = BackupDirectory.resolve(file, console());
             try (Input raw = Input.open(source, console())) {
-                BufferedInputStream text = SetAsideItems.text(raw.stream());
+                BufferedInputStream text = TextSource.ownFile(raw.stream());
                 Input input = new Input(text, raw.file());
                 if (SetAsideItems.recognizes(text)) {
                     restoreSetAside(cluster, input, chosen);

@@ -47,7 +47,7 @@ public final class BackupReader implements Items {
     /** Reads only the keys that begin with {@code wanted}. All lines are still checked. */
     public BackupReader(InputStream in, String wanted) throws IOException {
         this.wanted = wanted;
-        lines = new Lines(TextSource.utf8(in, null));
+        lines = new Lines(TextSource.ownFile(in));
         byte[] first = read();
         if (first == null) {
             throw new DamagedException("the file is empty, so it is not a backup");

@@ -12,30 +12,25 @@ import io.kvorum.cli.entry.Item;
 import io.kvorum.cli.entry.Items;
 import io.kvorum.cli.entry.RawJson;
 import io.kvorum.cli.entry.RawJson.NotReadable;
-import io.kvorum.cli.entry.TextSource;
 import io.kvorum.cli.format.CsvOptions.Column;
 import io.kvorum.cli.format.CsvOptions.Spaces;
-import io.kvorum.json.fast.Utf8;
 import io.kvorum.text.ListFormat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.StringReader;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
  * Reads a CSV file, whether saved by a spreadsheet or typed by hand. The first row that names the columns is the header, and determines the
  * separator. Rows above it are skipped.
- *
- * <p>Cells are read as Latin-1, which maps each byte to a character, and then decoded individually. Invalid UTF-8 therefore fails only its
- * own row.
  */
 final class CsvItems implements Items {
     private static final char[] SEPARATORS = {',', ';', '\t', '|'};
@@ -77,7 +72,7 @@ final class CsvItems implements Items {
         this.reader = reader(layout.separator)
                 .build(
                         CsvRecordHandler.of(handler -> handler.fieldModifier(noteQuotes)),
-                        new InputStreamReader(in, StandardCharsets.ISO_8859_1));
+                        new InputStreamReader(in, StandardCharsets.UTF_8));
         this.rows = reader.iterator();
     }
 
@@ -94,7 +89,7 @@ final class CsvItems implements Items {
     /**
      * Opens the input if it is a CSV file.
      *
-     * @param head the start of the input, as Latin-1
+     * @param head the start of the input
      * @return null if none of the first rows names both the key and value columns
      * @throws IOException if the header is ambiguous
      */
@@ -113,9 +108,7 @@ final class CsvItems implements Items {
         try (CsvReader<CsvRecord> reader =
                 reader(separator).allowUnclosedQuote(true).ofCsvRecord(new StringReader(head))) {
             for (CsvRecord row : reader) {
-                List<String> cells = row.getFields().stream()
-                        .map(cell -> Objects.requireNonNullElse(text(cell), "\uFFFD"))
-                        .toList();
+                List<String> cells = row.getFields();
                 CsvHeader header =
                         new CsvHeader(cells.stream().map(String::strip).toList(), options);
                 if (header.namesKeyAndValue()) {
@@ -138,13 +131,8 @@ final class CsvItems implements Items {
         return header.stream().skip(1).allMatch(cell -> cell.isEmpty() || cell.startsWith(" "));
     }
 
-    /** Null when the cell is not UTF-8. */
-    private static String text(String latin1) {
-        return Utf8.decodeOrNull(latin1.getBytes(StandardCharsets.ISO_8859_1));
-    }
-
     @Override
-    public Item next() {
+    public Item next() throws IOException {
         while (!broken) {
             try {
                 if (!rows.hasNext()) {
@@ -160,6 +148,8 @@ final class CsvItems implements Items {
             } catch (CsvParseException e) {
                 broken = true;
                 return new Item.Refused(line + 1, "unclosed or misplaced quote. The rest of the file was not read");
+            } catch (UncheckedIOException e) {
+                throw e.getCause();
             }
         }
         return null;
@@ -169,9 +159,8 @@ final class CsvItems implements Items {
         for (int place = filled.nextClearBit(0); place < row.getFieldCount(); place = filled.nextClearBit(place + 1)) {
             filled.set(place, !row.getField(place).isBlank());
         }
-        String key = null;
+        String key = cell(row, Column.KEY);
         try {
-            key = cell(row, Column.KEY);
             checkLength(row);
             checkSpaces(Column.KEY, !key.equals(key.strip()));
             return new Item.Entry(line, key, List.of(EntryForm.put(RawJson.string(key), members(row))));
@@ -181,15 +170,12 @@ final class CsvItems implements Items {
     }
 
     /** Empty when the table or the row has no such cell. */
-    private String cell(CsvRecord row, Column column) throws NotReadable {
+    private String cell(CsvRecord row, Column column) {
         Integer place = layout.columns.get(column);
         if (place == null || place >= row.getFieldCount()) {
             return "";
         }
-        String cell = text(row.getField(place));
-        if (cell == null) {
-            throw new NotReadable(TextSource.NOT_UTF_8);
-        }
+        String cell = row.getField(place);
         return layout.spaces == Spaces.TRIM && !quoted.get(place) ? cell.strip() : cell;
     }
 

@@ -7,6 +7,7 @@ import io.kvorum.cli.entry.TextSource;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 
 /** Detects a file's format from its first bytes, because file names are unreliable and a pipe has none. */
 public final class Formats {
@@ -24,10 +25,14 @@ public final class Formats {
      * @throws IOException if the format is unknown or ambiguous; the message says what was expected or which flag to use
      */
     public static Items open(InputStream in, ImportOptions options) throws IOException {
-        BufferedInputStream source = TextSource.utf8(in, options.encoding());
+        BufferedInputStream source = TextSource.utf8(TextSource.uncompressed(in), options.encoding());
         String start = TextSource.head(source, HEAD_BYTES).stripLeading();
         if (start.isEmpty()) {
             return new JsonLinesItems(new Lines(source));
+        }
+        if (start.lastIndexOf('\0', 1) >= 0) {
+            throw new IOException("the file begins with a zero byte, as UTF-16 without a byte order mark does. Save it"
+                    + " as UTF-8, or specify its encoding, for example --encoding utf-16le");
         }
         FileFormat named = options.format();
         boolean beginsLikeJson = start.startsWith("{") || start.startsWith("[");
@@ -82,7 +87,9 @@ public final class Formats {
         for (int bytes = HEAD_BYTES; ; bytes *= GROWTH) {
             String text = TextSource.head(source, bytes);
             JsonHead head = new JsonHead(text.stripLeading());
-            if (head.isConclusive() || text.length() < bytes || bytes >= LONGEST_HEAD_BYTES) {
+            if (head.isConclusive()
+                    || text.getBytes(StandardCharsets.UTF_8).length < bytes
+                    || bytes >= LONGEST_HEAD_BYTES) {
                 return head;
             }
         }

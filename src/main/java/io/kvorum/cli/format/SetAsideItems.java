@@ -55,7 +55,7 @@ public final class SetAsideItems implements Items {
     private long heldBytes;
     private boolean isChunkComplete;
 
-    /** @param text as {@link #text} returned it */
+    /** @param text as {@link TextSource#ownFile} returned it */
     public SetAsideItems(InputStream text, Predicate<String> wanted) {
         this(text, wanted, MAX_CHUNK_BYTES);
     }
@@ -64,11 +64,6 @@ public final class SetAsideItems implements Items {
         this.lines = new Lines(text);
         this.wanted = wanted;
         this.chunkBytes = chunkBytes;
-    }
-
-    /** The content of a file as UTF-8, without any compression. */
-    public static BufferedInputStream text(InputStream in) throws IOException {
-        return TextSource.utf8(in, null);
     }
 
     /** Whether this is a set-aside file. Does not consume the stream. */

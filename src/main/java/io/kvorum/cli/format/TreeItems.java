@@ -5,12 +5,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.kvorum.cli.entry.Item;
 import io.kvorum.cli.entry.Items;
 import io.kvorum.cli.entry.RawJson;
-import io.kvorum.cli.entry.TextSource;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 
 /** Reads JSON that does not have one key per line. It is parsed as a single stream, so nothing after a syntax error can be read. */
@@ -21,12 +18,7 @@ abstract class TreeItems implements Items {
     private boolean ended;
 
     TreeItems(InputStream in) throws IOException {
-        this.parser = RawJson.FACTORY.createParser(new InputStreamReader(
-                in,
-                StandardCharsets.UTF_8
-                        .newDecoder()
-                        .onMalformedInput(CodingErrorAction.REPORT)
-                        .onUnmappableCharacter(CodingErrorAction.REPORT)));
+        this.parser = RawJson.FACTORY.createParser(new InputStreamReader(in, StandardCharsets.UTF_8));
     }
 
     /** Parses the next item; returns null at the end. */
@@ -38,8 +30,6 @@ abstract class TreeItems implements Items {
             return ended ? null : read();
         } catch (JsonProcessingException e) {
             return lost(RawJson.broken(e).getMessage());
-        } catch (CharacterCodingException e) {
-            return lost(TextSource.NOT_UTF_8);
         }
     }
 

@@ -12,9 +12,7 @@ import io.kvorum.client.PutOptions;
 import io.kvorum.client.PutResult;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.FailureCode.Exit;
-import io.kvorum.json.fast.Utf8;
 import io.kvorum.version.Value;
-import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -159,25 +157,14 @@ public final class PutCommand extends ClientCommand {
         return keepsTtl(ttl) ? options.keepTtl() : options.ttl(lifetime("--ttl", ttl));
     }
 
+    /** PowerShell writes a byte order mark, or UTF-16. Neither can be mistaken for JSON in plain UTF-8. */
     private Value document(byte[] bytes) {
-        String text = Utf8.decodeOrNull(inUtf8(bytes));
-        if (text == null) {
+        try (InputStream text = TextSource.utf8(new ByteArrayInputStream(bytes), null)) {
+            return Value.json(new String(text.readAllBytes(), StandardCharsets.UTF_8));
+        } catch (IOException e) {
             throw notJson("The value cannot be stored as JSON because it is not valid UTF-8");
-        }
-        try {
-            return Value.json(text);
         } catch (IllegalArgumentException e) {
             throw notJson(e.getMessage());
-        }
-    }
-
-    /** PowerShell writes a byte order mark, or UTF-16. Neither can be mistaken for JSON in plain UTF-8. */
-    private static byte[] inUtf8(byte[] bytes) {
-        try {
-            return TextSource.uncompressedUtf8(new BufferedInputStream(new ByteArrayInputStream(bytes)), null)
-                    .readAllBytes();
-        } catch (IOException notUtf16) {
-            return bytes;
         }
     }
 

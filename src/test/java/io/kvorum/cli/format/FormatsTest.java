@@ -27,6 +27,12 @@ class FormatsTest {
     private static final List<String> TWO =
             List.of("{\"key\":\"a\",\"value\":\"1\"}", "{\"key\":\"b\",\"value\":\"zwölf, 🙂\"}");
 
+    private static final Charset WINDOWS_1252 = Charset.forName("windows-1252");
+
+    private static ImportOptions encoded(Charset encoding) {
+        return new ImportOptions(encoding, null, CsvOptions.NONE, false, false, null);
+    }
+
     private static List<String> read(byte[] file) throws IOException {
         return Imports.read(file, Imports.NO_FLAGS);
     }
@@ -94,7 +100,13 @@ class FormatsTest {
                 .isEqualTo(expected);
         assertThat(read(("\uFEFF" + file).getBytes(UTF_16LE))).as("UTF-16").isEqualTo(expected);
         assertThat(read(("\uFEFF" + file).getBytes(UTF_16BE))).as("UTF-16BE").isEqualTo(expected);
-        assertThat(read(file.getBytes(UTF_16LE))).as("UTF-16 without a mark").isEqualTo(expected);
+        assertThat(read(file.replaceAll("\r?\n", "\r\n"))).as("CRLF").isEqualTo(expected);
+        assertThatThrownBy(() -> read(file.getBytes(UTF_16LE))).hasMessageContaining("--encoding");
+        assertThat(Imports.read(file.getBytes(UTF_16LE), encoded(UTF_16LE)))
+                .as("UTF-16 without a mark")
+                .isEqualTo(expected);
+        assertThatThrownBy(() -> read((file + " ö\n").getBytes(WINDOWS_1252)))
+                .hasMessageContainingAll("UTF-8", "--encoding");
         ByteArrayOutputStream zipped = new ByteArrayOutputStream();
         try (GZIPOutputStream zip = new GZIPOutputStream(zipped)) {
             zip.write(file.getBytes(UTF_8));
@@ -223,11 +235,10 @@ class FormatsTest {
 
     @Test
     void a_line_that_cannot_be_taken_is_named_and_the_others_are_read() throws IOException {
-        byte[] latin1 = "{\"key\":\"ü\",\"value\":\"\"}\n".getBytes(ISO_8859_1);
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         file.writeBytes("{\"key\":\"a\",\"value\":}\n".getBytes(UTF_8));
         file.writeBytes("{\"key\":\"b\",\"value\":1}\n\n".getBytes(UTF_8));
-        file.writeBytes(latin1);
+        file.writeBytes("{\"key\":\"ü\",\"valueBase64\":\"\",\"x\":1}\n".getBytes(UTF_8));
         file.writeBytes("[1]\n{\"key\":5,\"value\":1}\n{\"value\":1}\n{\"key\":\"c\"}\n".getBytes(UTF_8));
         file.writeBytes(
                 "{\"key\":\"d\",\"value\":1,\"tll\":\"5s\"}\n{\"key\":\"d\",\"key\":\"e\"}\n{} {}\n".getBytes(UTF_8));
@@ -236,9 +247,7 @@ class FormatsTest {
         assertThat(found).hasSize(11);
         assertThat(found.get(0)).startsWith("1: key \"a\": invalid JSON at column 20");
         assertThat(found.get(1)).isEqualTo("{\"key\":\"b\",\"value\":1}");
-        assertThat(found.get(2))
-                .startsWith("4: key \"\uFFFD\": the text is not valid UTF-8")
-                .contains("--encoding");
+        assertThat(found.get(2)).isEqualTo("4: key \"ü\": unknown field \"x\"");
         assertThat(found.subList(3, 10))
                 .containsExactly(
                         "5: expected a JSON object",
@@ -290,15 +299,17 @@ class FormatsTest {
     @Test
     void a_table_in_latin_1_is_taken_when_its_encoding_is_named() throws IOException {
         byte[] file = "key;value\na;1\nb;zwölf\n".getBytes(ISO_8859_1);
-        assertThat(read(file))
-                .hasSize(2)
-                .last()
-                .asString()
-                .startsWith("3: key \"b\": the text is not valid UTF-8")
-                .contains("windows-1252");
-        assertThat(Imports.read(
-                        file, new ImportOptions(Charset.forName("windows-1252"), null, CsvOptions.NONE, false, false, null)))
+        assertThatThrownBy(() -> read(file)).hasMessageContainingAll("UTF-8", "windows-1252");
+        assertThat(Imports.read(file, encoded(WINDOWS_1252)))
                 .containsExactly("{\"key\":\"a\",\"value\":\"1\"}", "{\"key\":\"b\",\"value\":\"zwölf\"}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"key,value\na,%s\nb,ö\n", "{\"a\":\"%s\",\"b\":\"ö\"}", "{\"key\":\"a\",\"value\":1}\n%s\nö\n"})
+    void a_late_byte_that_is_not_utf_8_stops_the_import(String pattern) {
+        byte[] file = pattern.formatted("x".repeat(200_000)).getBytes(WINDOWS_1252);
+        assertThatThrownBy(() -> read(file)).isInstanceOf(IOException.class).hasMessageContaining("not valid UTF-8");
     }
 
     @Test

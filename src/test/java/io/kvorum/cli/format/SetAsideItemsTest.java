@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cli.entry.Item;
 import io.kvorum.cli.entry.Items;
+import io.kvorum.cli.entry.TextSource;
 import io.kvorum.testing.Versions;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -26,7 +27,7 @@ class SetAsideItemsTest {
     }
 
     private static boolean recognizes(String text) throws IOException {
-        return SetAsideItems.recognizes(SetAsideItems.text(stream(text)));
+        return SetAsideItems.recognizes(TextSource.ownFile(stream(text)));
     }
 
     @Test

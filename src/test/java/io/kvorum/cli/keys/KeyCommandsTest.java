@@ -206,9 +206,13 @@ class KeyCommandsTest extends CliTest {
                         .failed(1, "invalid_request")
                         .err())
                 .contains("The document is not valid JSON (line 1, column 2)");
-        stdin = BINARY;
-        assertThat(run("put", "k", "-", "--json").failed(1, "invalid_request").err())
-                .contains("not valid UTF-8");
+        for (byte[] notUtf8 : List.of(BINARY, "\"Köln\"".getBytes(StandardCharsets.ISO_8859_1))) {
+            stdin = notUtf8;
+            assertThat(run("put", "k", "-", "--json")
+                            .failed(1, "invalid_request")
+                            .err())
+                    .contains("not valid UTF-8");
+        }
         assertThat(run("put", "k", "1", "--json", "--type", "a/b")
                         .failed(2, "usage")
                         .err())
