@@ -11,7 +11,6 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -81,18 +80,6 @@ public final class AccountsCodec {
             }
         }
         return new Accounts(accounts);
-    }
-
-    /**
-     * A warning if the file was saved in another encoding, such as Windows-1252. Reading it puts U+FFFD in place of each
-     * invalid byte, and rewriting it makes that permanent. It is no error, because nodes have started with such files.
-     */
-    public static Optional<String> encodingWarning(Account account) {
-        return account.revoked() || json(account).toString().indexOf('\uFFFD') < 0
-                ? Optional.empty()
-                : Optional.of(
-                        "Account \"" + account.name() + "\" has characters that were not valid UTF-8, so a prefix"
-                                + " or name that contains them does not match. Correct them, and save the accounts file as UTF-8");
     }
 
     private static JsonNode tree(String text) {

@@ -12,7 +12,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.kvorum.json.fast.Utf8;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -36,7 +35,6 @@ final class JsonDocument {
             .streamReadConstraints(
                     StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
             .build();
-    private static final String NOT_UTF8 = "the file is not valid UTF-8";
     private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9_$.-]{1,64}");
     private static final Pattern PARSER_PLACE = Pattern.compile("\\[Source: [^;\\]]*; ([^\\]]*)\\]");
 
@@ -59,16 +57,10 @@ final class JsonDocument {
      *
      * @param name what to call the source in errors
      */
-    static JsonDocument parse(byte[] saved, String name, List<ConfigError> errors) {
-        byte[] text = inUtf8(saved);
+    static JsonDocument parse(byte[] text, String name, List<ConfigError> errors) {
         JsonDocument document = new JsonDocument(name, errors);
-        int before = errors.size();
         try (JsonParser parser = JSON.createParser(text)) {
             document.read(parser);
-            // Jackson accepts overlong UTF-8, and can mistake a name with invalid bytes for one it has seen.
-            if (errors.size() == before && !Utf8.isValid(text)) {
-                document.broken(null, NOT_UTF8);
-            }
         } catch (JsonProcessingException e) {
             document.broken(e.getLocation(), explain(e, text));
         } catch (IOException e) {
@@ -77,16 +69,7 @@ final class JsonDocument {
         return document;
     }
 
-    /** PowerShell and Notepad may save a file as UTF-16, which they announce with a byte order mark. */
-    private static byte[] inUtf8(byte[] saved) {
-        boolean isWide = saved.length > 1 && (saved[0] & 0xFE) == 0xFE && (saved[0] ^ saved[1]) == 1;
-        return isWide ? new String(saved, StandardCharsets.UTF_16).getBytes(StandardCharsets.UTF_8) : saved;
-    }
-
     private static String explain(JsonProcessingException fault, byte[] text) {
-        if (!Utf8.isValid(text)) {
-            return NOT_UTF8;
-        }
         String message = PARSER_PLACE.matcher(fault.getOriginalMessage()).replaceAll("$1");
         message = PARSER_ADVICE.matcher(message).replaceFirst("");
         int number = fault.getLocation() == null ? 0 : fault.getLocation().getLineNr();

@@ -2,6 +2,10 @@ package io.kvorum.runtime;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -17,18 +21,24 @@ import java.util.Set;
  *
  * @param name the setting or flag, for messages
  * @param isSecret whether other users must not be able to read it
+ * @param onInvalidBytes what to do with bytes that are no text. A secret or the comments in a PEM file may have them
  */
-public record NamedFile(String name, Path path, boolean isSecret) {
+public record NamedFile(String name, Path path, boolean isSecret, CodingErrorAction onInvalidBytes) {
     private static final int MAX_BYTES = 4 * 1024 * 1024;
 
     /** A file that anyone may read. A leading {@code ~} means the home directory. */
     public static NamedFile open(String name, String path) {
-        return new NamedFile(name, expanded(path), false);
+        return new NamedFile(name, expanded(path), false, CodingErrorAction.REPLACE);
+    }
+
+    /** Like {@link #open}, for a file in which every character counts. */
+    public static NamedFile text(String name, String path) {
+        return new NamedFile(name, expanded(path), false, CodingErrorAction.REPORT);
     }
 
     /** A file that other users must not read. A leading {@code ~} means the home directory. */
     public static NamedFile secret(String name, String path) {
-        return new NamedFile(name, expanded(path), true);
+        return new NamedFile(name, expanded(path), true, CodingErrorAction.REPLACE);
     }
 
     private static Path expanded(String path) {
@@ -47,8 +57,13 @@ public record NamedFile(String name, Path path, boolean isSecret) {
                 throw unusable("it is larger than " + MAX_BYTES + " bytes. Check that the path is correct");
             }
             boolean isWide = bytes.length > 1 && (bytes[0] & 0xFE) == 0xFE && (bytes[0] ^ bytes[1]) == 1;
-            String text = new String(bytes, isWide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+            CharsetDecoder decoder = (isWide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8).newDecoder();
+            String text = decoder.onMalformedInput(onInvalidBytes)
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
             return (text.startsWith("\uFEFF") ? text.substring(1) : text).replace("\r\n", "\n");
+        } catch (CharacterCodingException e) {
+            throw unusable("it is not valid UTF-8. Save it as UTF-8");
         } catch (IOException e) {
             throw unreadable(e);
         }

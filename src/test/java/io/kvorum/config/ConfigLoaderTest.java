@@ -1,6 +1,7 @@
 package io.kvorum.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.cluster.Member;
 import io.kvorum.replication.RepairMode;
@@ -274,13 +275,30 @@ class ConfigLoaderTest {
                 .containsExactly(new Member("b", "127.0.0.1:8081"), new Member("c", "[::2]:8082"));
     }
 
-    @Test
-    void a_byte_order_mark_does_no_harm() throws IOException {
-        Path file = write("\uFEFF{\"http\": {\"port\": 1}}");
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void a_byte_order_mark_and_crlf_do_no_harm(String encoding) throws IOException {
+        Path file = Files.write(
+                write(""), "\uFEFF// für uns\r\n{\"node\": {\"dataDir\": \"köln\"}}\r\n".getBytes(encoding));
         assertThat(ConfigLoader.load(Optional.of(file), Map.of(), Map.of())
-                        .http()
-                        .port())
-                .isEqualTo(1);
+                        .node()
+                        .dataDir())
+                .isEqualTo("köln");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"node\": {\"dataDir\": \"köln\"}}",
+                "// für uns\n{}",
+                "{\"größe\": 1}",
+                "{\"node.dataDir\": \"café\"}"
+            })
+    void a_file_in_latin_1_is_refused_with_the_name_of_utf_8(String text) throws IOException {
+        Path file = Files.writeString(write(""), text, StandardCharsets.ISO_8859_1);
+        assertThatThrownBy(() -> ConfigLoader.load(Optional.of(file), Map.of(), Map.of()))
+                .hasMessageContaining("UTF-8")
+                .hasMessageNotContaining("\uFFFD");
     }
 
     private static KvorumConfig flags(String settings) {

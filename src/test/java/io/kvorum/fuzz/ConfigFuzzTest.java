@@ -1,7 +1,5 @@
 package io.kvorum.fuzz;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
@@ -23,7 +21,6 @@ import io.kvorum.fuzz.Input.Origin;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.math.BigDecimal;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -136,12 +133,8 @@ class ConfigFuzzTest {
     }
 
     /** The mapper's tree, null when it finds none. */
-    private static JsonNode tree(byte[] saved) {
-        String mark = new String(saved, 0, Math.min(2, saved.length), ISO_8859_1);
-        boolean isWide = mark.equals("\u00fe\u00ff") || mark.equals("\u00ff\u00fe");
-        byte[] bytes = isWide ? new String(saved, UTF_16).getBytes(UTF_8) : saved;
+    private static JsonNode tree(byte[] bytes) {
         try {
-            UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes));
             JsonNode tree = MAPPER.readTree(bytes);
             return tree.isMissingNode() ? null : tree;
         } catch (IOException | NumberFormatException e) {

@@ -42,7 +42,7 @@ final class AccountsOption {
     NamedFile find(Console console) {
         String variable = console.env().getOrDefault(VARIABLE, "");
         String path = file != null ? TypedPath.asText(file) : variable.isEmpty() ? configured(console) : variable;
-        return NamedFile.open("The accounts file", path);
+        return NamedFile.text("The accounts file", path);
     }
 
     private String configured(Console console) {
@@ -88,16 +88,9 @@ final class AccountsOption {
                 Accounts before = Files.notExists(file.path()) ? Accounts.NONE : read(file);
                 Accounts after = before.withSuccessor(choice.apply(before));
                 replacement.commit(AccountsCodec.encode(after));
-                warnOfEncoding(after, console);
             }
         });
         file.exposure().ifPresent(warning -> console.tell("warning: " + warning));
-    }
-
-    static void warnOfEncoding(Accounts accounts, Console console) {
-        for (Account account : accounts.all()) {
-            AccountsCodec.encodingWarning(account).ifPresent(warning -> console.tell("warning: " + warning));
-        }
     }
 
     /** The user who runs the command, for the audit trail. */

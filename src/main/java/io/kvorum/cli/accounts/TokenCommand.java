@@ -65,7 +65,6 @@ public final class TokenCommand {
         @Override
         public void run() {
             Accounts all = AccountsOption.read(accounts.find(console));
-            AccountsOption.warnOfEncoding(all, console);
             long now = new SystemClock().wallMillis();
             console.println(
                     format == Format.JSON

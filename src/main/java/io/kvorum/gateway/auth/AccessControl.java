@@ -72,7 +72,7 @@ public final class AccessControl {
         if (config.access().accountsFile() != null) {
             watch(
                     files,
-                    NamedFile.open("access.accountsFile", config.access().accountsFile()),
+                    NamedFile.text("access.accountsFile", config.access().accountsFile()),
                     text -> take(AccountsCodec.decode(text)));
         }
         if (signatures != null) {
@@ -131,7 +131,6 @@ public final class AccessControl {
                         "expires",
                         account.expires());
                 warnOfMissingProvider(account);
-                AccountsCodec.encodingWarning(account).ifPresent(LOG::warn);
             }
         }
         before.all().stream()

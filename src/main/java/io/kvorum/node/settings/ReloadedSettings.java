@@ -45,7 +45,7 @@ public final class ReloadedSettings {
     /** Starts to watch the file for changes, unless it is a pipe, which can be read only once. Blocks. */
     public void watch(FileWatch files, ConfigFile file) {
         if (Files.isRegularFile(file.path())) {
-            files.add(List.of(new NamedFile("--conf", file.path(), false)), texts -> take(load(file)));
+            files.add(List.of(NamedFile.open("--conf", file.path().toString())), texts -> take(load(file)));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.kvorum.cli.accounts;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -70,18 +71,27 @@ class TokenCommandTest extends CliTest {
         assertThat(token("revoke " + secret).failed(3, "no_such_account").err()).doesNotContain(secret);
     }
 
-    @Test
-    void a_file_that_is_not_utf_8_still_works_and_every_command_warns_until_it_is_corrected() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void a_file_may_have_a_byte_order_mark_and_crlf(String encoding) throws IOException {
         token("create shop --read köln/");
-        assertThat(token("list").err()).isEmpty();
-        Files.writeString(file(), Files.readString(file()), StandardCharsets.ISO_8859_1);
+        Files.write(file(), ("\uFEFF" + Files.readString(file()).replace("\n", "\r\n")).getBytes(encoding));
 
-        for (String command : List.of("list", "create other --all", "revoke other", "list")) {
+        assertThat(token("list").succeeded().out()).contains("read:köln/");
+    }
+
+    @Test
+    void a_file_that_is_not_utf_8_is_refused_and_not_rewritten() throws IOException {
+        token("create shop --read köln/");
+        byte[] latin1 = Files.readString(file()).getBytes(StandardCharsets.ISO_8859_1);
+        Files.write(file(), latin1);
+
+        for (String command : List.of("list", "create other --all", "revoke shop")) {
             Outcome outcome = token(command);
-            assertThat(outcome.exit()).isZero();
-            assertThat(outcome.err()).containsOnlyOnce("Account \"shop\" has characters that were not valid UTF-8");
+            assertThat(outcome.exit()).isNotZero();
+            assertThat(outcome.err()).contains("Save it as UTF-8").doesNotContain("\uFFFD");
         }
-        assertThat(token("revoke shop").err()).doesNotContain("UTF-8");
+        assertThat(file()).hasBinaryContent(latin1);
     }
 
     @ParameterizedTest

@@ -1,6 +1,7 @@
 package io.kvorum.gateway.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.failure.KvorumException;
 import io.kvorum.runtime.FileWatch;
@@ -54,24 +55,21 @@ class AccessControlTest {
     }
 
     @Test
-    void a_node_starts_with_a_file_that_is_not_utf_8_and_says_so() throws IOException {
+    void a_file_that_is_not_utf_8_stops_a_start() throws IOException {
         Path file = TestAccounts.write(directory.resolve("accounts.json"), "{\"accounts\":[]}");
         TestAccounts accounts = new TestAccounts(file);
         accounts.bearer("shop", "read:köln/");
-        accounts.bearer("other", "read:bonn/");
         String text = Files.readString(file);
         Files.writeString(file, text, StandardCharsets.ISO_8859_1);
         AccessControl control = new AccessControl(Configs.of(accounts.setting()), clock, new SimpleMeterRegistry());
-        FileWatch files = new FileWatch();
 
-        try (LoggedLines log = LoggedLines.of(AccessControl.class.getName())) {
-            control.watch(files, null);
-            assertThat(control.accounts().all()).hasSize(2);
-            Files.writeString(file, text);
-            files.look();
-            assertThat(log.all()).singleElement().asString().contains("WARN", "\"shop\"", "not valid UTF-8");
-        }
-        assertThat(control.accounts().named("shop").rights().words()).containsExactly("read:köln/");
+        assertThatThrownBy(() -> control.watch(new FileWatch(), null))
+                .hasMessageContainingAll("access.accountsFile", "UTF-8");
+
+        // Earlier commands stored U+FFFD when they rewrote such a file.
+        Files.writeString(file, text.replace('ö', '\uFFFD'));
+        control.watch(new FileWatch(), null);
+        assertThat(control.accounts().all()).hasSize(1);
     }
 
     @Test

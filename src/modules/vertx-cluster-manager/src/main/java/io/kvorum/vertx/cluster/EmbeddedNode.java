@@ -10,6 +10,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxException;
 import io.vertx.core.VertxOptions;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -81,11 +82,8 @@ final class EmbeddedNode {
 
     private static JsonObject parse(String text) {
         try {
-            // Editors on Windows begin a file with a byte order mark.
             return ManagerJson.object(
-                    text.startsWith("{")
-                            ? text
-                            : Files.readString(Path.of(text)).replaceFirst("^\\uFEFF", ""));
+                    text.startsWith("{") ? Buffer.buffer(text) : Buffer.buffer(Files.readAllBytes(Path.of(text))));
         } catch (IOException | DecodeException e) {
             throw new IllegalArgumentException(
                     "node must be a node's settings as a JSON object without trailing commas, or the path of a file with them. "

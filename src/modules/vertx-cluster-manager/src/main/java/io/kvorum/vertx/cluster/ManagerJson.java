@@ -1,5 +1,6 @@
 package io.kvorum.vertx.cluster;
 
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
@@ -23,7 +24,11 @@ final class ManagerJson {
     }
 
     static JsonObject object(String text) {
-        if (value(text) instanceof JsonObject object) {
+        return object(Buffer.buffer(text));
+    }
+
+    static JsonObject object(Buffer bytes) {
+        if (CODEC.fromBuffer(bytes) instanceof JsonObject object) {
             return object;
         }
         throw new DecodeException("expected a JSON object");
