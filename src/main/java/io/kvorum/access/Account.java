@@ -1,5 +1,6 @@
 package io.kvorum.access;
 
+import io.kvorum.text.Sha256;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Objects;
@@ -73,7 +74,7 @@ public record Account(
     public String retiredName() {
         String proof = commonName != null ? "CN=" + commonName : "sub=" + jwtSubject;
         return name.substring(0, Math.min(name.length(), RETIRED_STEM)) + ".revoked-"
-                + Tokens.sha256(proof).substring(0, RETIRED_DIGITS);
+                + Sha256.hex(proof).substring(0, RETIRED_DIGITS);
     }
 
     public boolean hasExpired(long wallMillis) {

@@ -1,5 +1,6 @@
 package io.kvorum.access;
 
+import io.kvorum.text.Sha256;
 import java.security.MessageDigest;
 import java.util.Collection;
 import java.util.HashMap;
@@ -110,7 +111,7 @@ public final class Accounts {
                         one.revoked(),
                         null))
                 .toList();
-        return Tokens.sha256(AccountsCodec.encode(new Accounts(unsigned))).substring(0, DIGEST_DIGITS);
+        return Sha256.hex(AccountsCodec.encode(new Accounts(unsigned))).substring(0, DIGEST_DIGITS);
     }
 
     /** A token's hash, compared in constant time. The map's bucket depends only on the hash, which reveals nothing about the token. */

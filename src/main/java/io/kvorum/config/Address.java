@@ -1,5 +1,6 @@
 package io.kvorum.config;
 
+import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Locale;
@@ -25,7 +26,6 @@ public record Address(String host, int port) {
 
     private static final Pattern NAME = Pattern.compile(HOST_PATTERN);
     private static final Pattern DIGITS_AND_DOTS = Pattern.compile("[0-9.]+");
-    private static final Pattern IPV4 = Pattern.compile("(0|[1-9][0-9]{0,2})(\\.(0|[1-9][0-9]{0,2})){3}");
     private static final Pattern IPV6 = Pattern.compile("[0-9A-Fa-f:.]{2,45}");
     private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
 
@@ -82,14 +82,14 @@ public record Address(String host, int port) {
         }
         // A name of digits and dots would be taken for an address by every resolver.
         return DIGITS_AND_DOTS.matcher(host).matches()
-                ? isIpv4(host)
+                ? NetUtil.isValidIpV4Address(host)
                 : NAME.matcher(host).matches() && !host.contains("..");
     }
 
     /** Whether the host is a loopback address or {@code localhost}. Names are not resolved. */
     public static boolean isLoopback(String host) {
         return host.equalsIgnoreCase("localhost")
-                || (host.startsWith("127.") && isIpv4(host))
+                || (host.startsWith("127.") && NetUtil.isValidIpV4Address(host))
                 || (isIpv6(host) && ipv6(host).isLoopbackAddress());
     }
 
@@ -109,18 +109,6 @@ public record Address(String host, int port) {
         return lower.equals("localhost")
                 ? LOOPBACK
                 : lower.contains(":") ? ipv6(lower).getHostAddress() : lower;
-    }
-
-    private static boolean isIpv4(String host) {
-        if (!IPV4.matcher(host).matches()) {
-            return false;
-        }
-        for (String octet : host.split("\\.", -1)) {
-            if (Integer.parseInt(octet) > 255) {
-                return false;
-            }
-        }
-        return true;
     }
 
     private static boolean isIpv6(String host) {

@@ -1,7 +1,7 @@
 package io.kvorum.protocol;
 
 import io.kvorum.access.ClusterSecret;
-import io.kvorum.access.Tokens;
+import io.kvorum.text.Sha256;
 import io.kvorum.version.WholeNumber;
 import java.security.MessageDigest;
 import java.util.Base64;
@@ -109,7 +109,7 @@ public record SignedCall(ClusterSecret secret, Stamp stamp, String body, String 
     }
 
     private static String digest(List<byte[]> parts) {
-        MessageDigest digest = Tokens.newDigest();
+        MessageDigest digest = Sha256.newDigest();
         parts.forEach(digest::update);
         return Base64.getUrlEncoder().withoutPadding().encodeToString(digest.digest());
     }

@@ -1,5 +1,6 @@
 package io.kvorum.recipe;
 
+import io.kvorum.text.Sha256;
 import java.time.Duration;
 
 /**

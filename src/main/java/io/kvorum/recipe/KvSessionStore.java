@@ -12,6 +12,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.port.Clock;
 import io.kvorum.runtime.PlainJson;
 import io.kvorum.runtime.SystemClock;
+import io.kvorum.text.Sha256;
 import io.kvorum.version.Value;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

@@ -13,8 +13,7 @@ package io.kvorum.request;
  * 0.5.0 for everything.
  */
 public final class DetachedForm {
-    public static final String SUBTYPE = "vnd.kvorum.detached";
-    public static final String TYPE = "application/" + SUBTYPE;
+    public static final String TYPE = "application/vnd.kvorum.detached";
 
     /** The {@code Accept} header of a client that reads this form. */
     public static final String ACCEPT = "application/json, " + TYPE;

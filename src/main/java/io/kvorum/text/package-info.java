@@ -1,5 +1,5 @@
 /**
- * Formatting that the messages of several packages share.
+ * Formatting and hashing of text that several packages share.
  *
  * <p>Package rule: pure, imports nothing of Kvorum.
  */

@@ -1,9 +1,8 @@
 package io.kvorum.version;
 
+import io.kvorum.text.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * The id that all attempts of one client call share. It is written as {@code 1763846033123-shop7}, optionally with a
@@ -50,12 +49,8 @@ public record WriteId(HybridTimestamp birth, String client) {
     }
 
     private static long hash(String text) {
-        try {
-            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)))
-                    .getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every JDK has SHA-256", e);
-        }
+        return ByteBuffer.wrap(Sha256.newDigest().digest(text.getBytes(StandardCharsets.UTF_8)))
+                .getLong();
     }
 
     @Override

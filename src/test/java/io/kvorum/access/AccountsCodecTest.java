@@ -3,6 +3,7 @@ package io.kvorum.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.text.Sha256;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -12,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AccountsCodecTest {
     private static final Account SHOP = new Account(
             "shop",
-            Tokens.sha256("t"),
+            Sha256.hex("t"),
             null,
             Rights.of(List.of("read:a \"b\"\n", "write:", "admin")),
             Instant.parse("2030-01-01T00:00:00Z"),

@@ -8,7 +8,6 @@ import io.kvorum.access.Account;
 import io.kvorum.access.Accounts;
 import io.kvorum.access.AccountsCodec;
 import io.kvorum.access.Rights;
-import io.kvorum.access.Tokens;
 import io.kvorum.cli.cluster.DownMembers;
 import io.kvorum.cli.cluster.WaitOption;
 import io.kvorum.cli.terminal.Console;
@@ -18,6 +17,7 @@ import io.kvorum.testing.Java;
 import io.kvorum.testing.NeedsPosix;
 import io.kvorum.testing.TestAuthority;
 import io.kvorum.testing.TestNodes;
+import io.kvorum.text.Sha256;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -73,7 +73,7 @@ class SecuredCommandsTest extends CliTest {
     }
 
     private static Account account(String name, Rights rights) {
-        return new Account(name, Tokens.sha256(name), null, rights, null, false, null);
+        return new Account(name, Sha256.hex(name), null, rights, null, false, null);
     }
 
     private static Map<String, String> environment(String token) {

@@ -128,7 +128,7 @@ class ConsoleRoutesTest {
                         open.send("GET", "/", "Accept", "*/*"),
                         open.send("GET", "/", "Accept", "text/*"),
                         open.send("GET", "/", "Accept", "text/html;q=0"),
-                        open.send("GET", "/", "Accept", "text/html;q=nonsense"),
+                        open.send("GET", "/", "Accept", "text/html/nonsense"),
                         open.send("DELETE", "/", "Accept", BROWSER),
                         open.send("GET", "/consoles", "Accept", BROWSER)))
                 .allSatisfy(answer -> assertProblem(answer, 404, "no_such_route", NOTHING_HERE));

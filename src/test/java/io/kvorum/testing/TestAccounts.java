@@ -6,6 +6,7 @@ import io.kvorum.access.AccountsCodec;
 import io.kvorum.access.Rights;
 import io.kvorum.access.Tokens;
 import io.kvorum.runtime.SecureEntropy;
+import io.kvorum.text.Sha256;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -35,7 +36,7 @@ public final class TestAccounts {
 
     public String bearer(String name, Instant expires, Rights rights) {
         String token = Tokens.create(new SecureEntropy());
-        put(new Account(name, Tokens.sha256(token), null, rights, expires, false, "ann"));
+        put(new Account(name, Sha256.hex(token), null, rights, expires, false, "ann"));
         return "Bearer " + token;
     }
 

@@ -12,6 +12,7 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.runtime.NamedFile;
 import io.kvorum.runtime.SecureEntropy;
 import io.kvorum.runtime.SystemClock;
+import io.kvorum.text.Sha256;
 import io.kvorum.version.ExpiryText;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -169,7 +170,7 @@ public final class TokenCreateCommand implements Runnable {
         try {
             return new Account(
                     name,
-                    token == null ? null : Tokens.sha256(token),
+                    token == null ? null : Sha256.hex(token),
                     commonName,
                     jwtSubject,
                     rights(),

@@ -3,8 +3,8 @@ package io.kvorum.cli.backupfile;
 import com.dynatrace.hash4j.hashing.HashStream128;
 import com.dynatrace.hash4j.hashing.HashValue128;
 import com.dynatrace.hash4j.hashing.Hashing;
+import io.kvorum.text.Sha256;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /** The digest of all that precedes the last line of a backup. It has no key, so it reveals damage but not forgery. */
@@ -37,12 +37,7 @@ public interface BackupDigest {
     String member();
 
     private static BackupDigest sha256() {
-        MessageDigest digest;
-        try {
-            digest = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available in this JVM", e);
-        }
+        MessageDigest digest = Sha256.newDigest();
         return new BackupDigest() {
             @Override
             public void update(byte[] bytes, int length) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -112,13 +113,7 @@ public final class RawJson {
 
     /** This text as a JSON string. */
     public static String string(String text) {
-        StringWriter written = new StringWriter(text.length() + 16);
-        try (JsonGenerator json = FACTORY.createGenerator(written)) {
-            json.writeString(text);
-        } catch (IOException e) {
-            throw new UncheckedIOException("Writing to memory failed", e);
-        }
-        return written.toString();
+        return "\"" + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + "\"";
     }
 
     /** Returns the parser's current value on one line, and advances the parser to the value's end. */

@@ -14,6 +14,7 @@ import io.kvorum.config.KvorumConfig;
 import io.kvorum.node.Node;
 import io.kvorum.node.settings.NodeTimers;
 import io.kvorum.runtime.SecureEntropy;
+import io.kvorum.text.Sha256;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -55,7 +56,7 @@ final class ScratchCluster {
         this.vertx = vertx;
         this.directory = directory;
         this.ports = freePorts(NODES);
-        Account account = new Account("training", Tokens.sha256(token), null, Rights.ALL, null, false, null);
+        Account account = new Account("training", Sha256.hex(token), null, Rights.ALL, null, false, null);
         Files.writeString(directory.resolve("accounts.json"), AccountsCodec.encode(Accounts.NONE.with(account)));
         Files.writeString(directory.resolve("secret"), Tokens.create(new SecureEntropy()));
     }

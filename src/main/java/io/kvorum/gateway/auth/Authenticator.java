@@ -6,10 +6,10 @@ import io.kvorum.access.Account;
 import io.kvorum.access.Accounts;
 import io.kvorum.access.Caller;
 import io.kvorum.access.Certified;
-import io.kvorum.access.Tokens;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;
+import io.kvorum.text.Sha256;
 import java.security.MessageDigest;
 
 /**
@@ -23,7 +23,7 @@ public final class Authenticator {
 
     private final AccessControl control;
     private final Clock clock;
-    private final MessageDigest digest = Tokens.newDigest();
+    private final MessageDigest digest = Sha256.newDigest();
 
     /**
      * A cache of each connection's last valid token, in a slot that other connections may share. A connection usually

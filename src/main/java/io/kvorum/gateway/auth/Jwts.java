@@ -4,10 +4,10 @@ import io.kvorum.access.Audit;
 import io.kvorum.access.Caller;
 import io.kvorum.access.Rights;
 import io.kvorum.access.Strikes;
-import io.kvorum.access.Tokens;
 import io.kvorum.config.JwtConfig;
 import io.kvorum.config.Libraries;
 import io.kvorum.port.Clock;
+import io.kvorum.text.Sha256;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -63,7 +63,7 @@ final class Jwts {
             keys = read;
             kept.clear();
         }
-        digest = Tokens.sha256(String.join(
+        digest = Sha256.hex(String.join(
                         "\n", config.issuer(), config.audience(), config.rightsClaim(), file.replaceAll("\\s", "")))
                 .substring(0, DIGEST_DIGITS);
         Audit.event("jwt_keys_read", "digest", digest);

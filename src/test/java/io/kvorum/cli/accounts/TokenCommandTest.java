@@ -1,6 +1,5 @@
 package io.kvorum.cli.accounts;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,11 +7,11 @@ import io.kvorum.access.Account;
 import io.kvorum.access.Accounts;
 import io.kvorum.access.AccountsCodec;
 import io.kvorum.access.Rights;
-import io.kvorum.access.Tokens;
 import io.kvorum.cli.CliTest;
 import io.kvorum.cli.command.FileReplacement;
 import io.kvorum.failure.Outcome;
 import io.kvorum.testing.NeedsPosix;
+import io.kvorum.text.Sha256;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @NeedsPosix
 class TokenCommandTest extends CliTest {
@@ -59,7 +59,7 @@ class TokenCommandTest extends CliTest {
         String secret = created.out().strip();
         Account shop = accounts().named("shop");
 
-        assertThat(shop.sha256()).isEqualTo(Tokens.sha256(secret));
+        assertThat(shop.sha256()).isEqualTo(Sha256.hex(secret));
         assertThat(shop.rights().words()).containsExactly("read:shop/", "write:shop/");
         assertThat(Duration.between(Instant.now(), shop.expires()).toDays()).isEqualTo(89);
         assertThat(shop.changedBy()).startsWith("ann");
@@ -220,7 +220,7 @@ class TokenCommandTest extends CliTest {
                         () -> token("create n" + i + " --all"), task -> new Thread(task).start()))
                 .toList();
         List<String> hashes =
-                all.stream().map(one -> Tokens.sha256(one.join().out().strip())).toList();
+                all.stream().map(one -> Sha256.hex(one.join().out().strip())).toList();
         assertThat(accounts().all()).map(Account::sha256).isEqualTo(hashes);
     }
 

@@ -9,13 +9,13 @@ import io.kvorum.access.Accounts;
 import io.kvorum.access.AccountsCodec;
 import io.kvorum.access.Caller;
 import io.kvorum.access.Rights;
-import io.kvorum.access.Tokens;
 import io.kvorum.config.JwtConfig;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.http.ApiFixture;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.RawHttp;
 import io.kvorum.testing.TestAccounts;
+import io.kvorum.text.Sha256;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -130,7 +130,7 @@ class JwtsTest {
     }
 
     private Caller caller(String token, String address) {
-        return jwts.caller(token, Tokens.newDigest().digest(token.getBytes(UTF_8)), address, Need.READ);
+        return jwts.caller(token, Sha256.newDigest().digest(token.getBytes(UTF_8)), address, Need.READ);
     }
 
     private Caller caller(String token) {
