@@ -407,7 +407,7 @@ class ArchitectureTest {
         noClasses()
                 .that()
                 .haveNameNotMatching(
-                        "io\\.kvorum\\.runtime\\.(Vertx(Consumers|Contexts|Deployments|Netty)|dns\\.(Vertx|Fresh)Names|WebRequests)")
+                        "io\\.kvorum\\.runtime\\.(Vertx(Consumers|Contexts|Deployments|Headers|Netty)|dns\\.(Vertx|Fresh)Names|WebRequests)")
                 .and()
                 .doNotHaveFullyQualifiedName("io.kvorum.tls.Pem")
                 .should()

@@ -62,12 +62,8 @@ final class ConsoleRoutes {
         if (!request.method().equals(HttpMethod.GET) && !request.method().equals(HttpMethod.HEAD)) {
             return false;
         }
-        try {
-            return Accept.parse(String.join(", ", request.headers().getAll(HttpHeaders.ACCEPT)))
-                    .listsHtml();
-        } catch (KvorumException malformed) {
-            return false;
-        }
+        return Accept.parse(String.join(", ", request.headers().getAll(HttpHeaders.ACCEPT)))
+                .listsHtml();
     }
 
     Future<Answer> get(Exchange exchange) {

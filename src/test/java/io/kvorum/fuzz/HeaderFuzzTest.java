@@ -8,6 +8,7 @@ import io.kvorum.fuzz.Input.Origin;
 import io.kvorum.http.HttpParsers;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -119,19 +120,19 @@ class HeaderFuzzTest {
             String header = text(input);
             Verify.that(Bodies.isType(header), "it is no content type");
             Verify.equal(type.name(), header.split(";", 2)[0].strip().toLowerCase(Locale.ROOT));
-            if (type.name().equals("application/json") || type.name().equals("application/x-ndjson")) {
-                Verify.that(isUtf8(header), "it is not plainly UTF-8");
-            }
+            Verify.that(!hasCharset(header, false), "it plainly names another charset");
         }
 
         @Override
         public void refused(Input input, Exception refusal) {
-            Verify.that(!Bodies.isType(text(input)) || !isUtf8(text(input)), "it is good");
+            Verify.that(!Bodies.isType(text(input)) || !hasCharset(text(input), true), "it is good");
         }
 
-        private static boolean isUtf8(String header) {
+        /** Whether the header is well-formed and plainly in UTF-8, or else plainly in another charset. */
+        private static boolean hasCharset(String header, boolean isUtf8) {
             Matcher plain = PLAIN.matcher(header);
-            if (!plain.matches()) {
+            // Vert.x drops an escaped backslash, which no charset's name has.
+            if (!plain.matches() || header.contains("\\\\")) {
                 return false;
             }
             int charsets = 0;
@@ -146,7 +147,7 @@ class HeaderFuzzTest {
                     charsets++;
                 }
             }
-            return charsets == 0 || (charsets == 1 && utf8);
+            return charsets < 2 && utf8 == isUtf8;
         }
     }
 
@@ -167,12 +168,16 @@ class HeaderFuzzTest {
 
         @Override
         public List<Float> parse(Input input) {
-            return HttpParsers.qualities(text(input), TYPES);
+            List<Float> qualities = HttpParsers.qualities(text(input), TYPES);
+            if (qualities.stream().allMatch(quality -> quality == 0)) {
+                throw io.kvorum.http.exchange.Accept.notAcceptable(TYPES.toString());
+            }
+            return qualities;
         }
 
         @Override
         public boolean isRefusal(Exception thrown) {
-            return thrown instanceof KvorumException known && known.code() == FailureCode.INVALID_REQUEST;
+            return thrown instanceof KvorumException known && known.code() == FailureCode.NOT_ACCEPTABLE;
         }
 
         @Override
@@ -185,11 +190,12 @@ class HeaderFuzzTest {
                 String type = TYPES.get(i);
                 String any = type.substring(0, type.indexOf('/')) + "/*";
                 float expected = ranges.getOrDefault(type, ranges.getOrDefault(any, ranges.getOrDefault("*/*", 0f)));
-                Verify.equal(qualities.get(i), expected);
+                // Vert.x keeps two decimal places.
+                Verify.that(Math.abs(qualities.get(i) - expected) < 0.011, qualities.get(i) + " is not " + expected);
             }
         }
 
-        /** The ranges of a plain header; null for any other, which may be refused. */
+        /** The ranges of a plain header; null for any other, which may mean anything. */
         private static Map<String, Float> ranges(String header) {
             Map<String, Float> ranges = new LinkedHashMap<>();
             for (String range : header.split(",", -1)) {
@@ -207,7 +213,8 @@ class HeaderFuzzTest {
 
         @Override
         public void refused(Input input, Exception refusal) {
-            Verify.that(input.origin() != Origin.GOOD && ranges(text(input)) == null, "it is good");
+            Verify.that(input.origin() != Origin.GOOD, "it is good");
+            accepted(input, Collections.nCopies(TYPES.size(), 0f));
         }
     }
 

@@ -122,6 +122,7 @@ class RequestParsersTest {
                 "application/x-ndjson | application/x-ndjson | -",
                 "text/plain;charset=latin1;x=y | text/plain | latin1",
                 "application/json; x=\";charset=latin1\";; charset=\"u\\tf-8\" | application/json | utf-8",
+                "application/json; charset=\" | application/json | -",
                 "image/png; whatever | image/png | -",
                 "image/svg+xml | image/svg+xml | -",
             })
@@ -138,21 +139,16 @@ class RequestParsersTest {
                         KvorumException.class, e -> assertThat(e.code()).isEqualTo(FailureCode.UNSUPPORTED_MEDIA_TYPE));
     }
 
-    /** Each of them was taken for JSON in UTF-8. */
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "application/json; charset=latin1",
                 "application/json; charset = latin1",
-                "application/json; charset=latin1; charset=utf-8",
-                "application/json; charset=utf-8; charset=utf-8",
+                "application/json; x=\"charset=utf-8\"; CHARSET=\"UTF-16\"",
                 "application/json; charset=u\"tf-8",
-                "application/json; charset=\"u\\\\tf-8\"",
                 "application/json; charset",
-                "application/json; charset=\"utf-8",
-                "application/json; x=\"a\"b; charset=utf-8",
-                "application/x-ndjson; whatever",
             })
-    void json_with_parameters_that_are_not_plain_is_refused(String header) {
+    void json_with_another_charset_is_refused(String header) {
         assertThatThrownBy(() -> MediaType.parse(header).requireUtf8())
                 .isInstanceOfSatisfying(
                         KvorumException.class, e -> assertThat(e.code()).isEqualTo(FailureCode.UNSUPPORTED_MEDIA_TYPE));
@@ -173,8 +169,8 @@ class RequestParsersTest {
                 "*/*;q=0.9, text/*;q=0.2 | text/plain | 0.2",
                 "*/*, text/plain;q=0 | text/plain | 0.0",
                 "application/json;q=0.7, */*;q=0.1 | application/json | 0.7",
-                "application/json;q=0.001 | application/json | 0.001",
-                "application/json;q=0.255 | application/json | 0.255",
+                "application/json;q=0.01 | application/json | 0.01",
+                "application/json;q=0.25 | application/json | 0.25",
                 ", text/html;x=\",*/*\" ,, Text/Plain ; charset=x ; Q=0.5 ; ext | text/plain | 0.5",
                 "text/html, image/gif, *; q=.2, */*; q=.2 | text/plain | 0.2",
                 "text/html;x=\"\\\",text/plain\" | text/plain | 0.0",
@@ -184,32 +180,11 @@ class RequestParsersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "json",
-                "/",
-                "a/",
-                "/b",
-                "*/json",
-                "a b/c",
-                "a/b c",
-                "a/b/c",
-                "a/b;q=abc",
-                "a/b;q=",
-                "a/b;q=2",
-                "a/b;q=-1",
-                "a/b;q=1.001",
-                "a/b;q=NaN",
-                "a/b;q=1e-3",
-                "a/b;q=0.5;q=0.7",
-                "a/b;q=\"0.5\"",
-                "a/b;q=.",
-                "a,b"
-            })
-    void an_accept_header_that_is_no_list_of_media_ranges_is_refused(String header) {
-        assertThatThrownBy(() -> Accept.parse(header))
-                .isInstanceOfSatisfying(
-                        KvorumException.class, e -> assertThat(e.code()).isEqualTo(FailureCode.INVALID_REQUEST));
+    @ValueSource(strings = {"json", "/", "a/", "*/json", "a b/c", "a/b/c", "a/b;q=abc", "a/b;q=2", "a/b;q=NaN"})
+    void a_malformed_range_matches_nothing_and_leaves_the_others_alone(String range) {
+        Accept accept = Accept.parse(range + ", text/plain;q=0.5");
+        assertThat(accept.quality("text/plain")).isEqualTo(0.5f);
+        assertThat(accept.quality("application/json")).isZero();
     }
 
     @Test
@@ -220,12 +195,7 @@ class RequestParsersTest {
             for (int n = 0; n < length; n++) {
                 header.append("ab/*;,q=.01 \"".charAt(random.nextInt(13)));
             }
-            try {
-                assertThat(Accept.parse(header.toString()).quality("text/plain"))
-                        .isBetween(0f, 1f);
-            } catch (KvorumException e) {
-                assertThat(e.code()).isEqualTo(FailureCode.INVALID_REQUEST);
-            }
+            assertThat(Accept.parse(header.toString()).quality("text/plain")).isBetween(0f, 1f);
         });
     }
 

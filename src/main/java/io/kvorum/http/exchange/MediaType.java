@@ -3,9 +3,8 @@ package io.kvorum.http.exchange;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.request.RequestRules;
+import io.kvorum.runtime.VertxHeaders;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The {@code Content-Type} of a body.
@@ -26,12 +25,6 @@ public record MediaType(String name, String charset) {
 
     private static final String FORM_WITH_PARTS_NAME = "multipart/form-data";
 
-    private static final String TOKEN = "[A-Za-z0-9!#$%&'*+.^_`|~-]+";
-
-    /** Matches the next parameter, or an empty one between two semicolons (RFC 9110, section 5.6.6). */
-    private static final Pattern PARAMETER =
-            Pattern.compile("\\G *; *(?:(" + TOKEN + ")=(" + TOKEN + "|\"((?:[^\"\\\\]|\\\\.)*)\"))? *");
-
     private static final MediaType JSON = new MediaType(JSON_NAME, null);
     private static final MediaType NDJSON = new MediaType(NDJSON_NAME, null);
 
@@ -39,8 +32,7 @@ public record MediaType(String name, String charset) {
      * Parses a {@code Content-Type} header.
      *
      * @param header null when the request had none, which means JSON
-     * @throws KvorumException UNSUPPORTED_MEDIA_TYPE if it is not a media type, or is JSON or NDJSON with malformed
-     *     parameters or several charsets
+     * @throws KvorumException UNSUPPORTED_MEDIA_TYPE if it is not a media type
      */
     public static MediaType parse(String header) {
         if (header == null || header.equals(JSON_NAME)) {
@@ -54,9 +46,7 @@ public record MediaType(String name, String charset) {
                     FailureCode.UNSUPPORTED_MEDIA_TYPE,
                     "Content-Type must look like type/subtype, got \"" + header + "\"");
         }
-        String name = nameOf(header);
-        int parameters = header.indexOf(';');
-        return new MediaType(name, parameters < 0 ? null : charset(name, header.substring(parameters)));
+        return new MediaType(nameOf(header), header.indexOf(';') < 0 ? null : charset(header));
     }
 
     /** Extracts {@code type/subtype} in lower case, ignoring any parameters. */
@@ -65,31 +55,13 @@ public record MediaType(String name, String charset) {
         return (end < 0 ? contentType : contentType.substring(0, end)).strip().toLowerCase(Locale.ROOT);
     }
 
-    /**
-     * Extracts the charset. The parameters must be well-formed only for a body that the node parses, not for one that
-     * it stores as is.
-     */
-    private static String charset(String name, String parameters) {
-        String charset = null;
-        int charsets = 0;
-        int end = 0;
-        Matcher parameter = PARAMETER.matcher(parameters);
-        while (parameter.find()) {
-            end = parameter.end();
-            if ("charset".equalsIgnoreCase(parameter.group(1))) {
-                String quoted = parameter.group(3);
-                String value = quoted == null ? parameter.group(2) : quoted.replaceAll("\\\\(.)", "$1");
-                charset = value.toLowerCase(Locale.ROOT);
-                charsets++;
-            }
-        }
-        boolean plain = end == parameters.length() && charsets < 2;
-        if (!plain && (name.equals(JSON_NAME) || name.equals(NDJSON_NAME))) {
-            String fault = charsets < 2 ? " has malformed parameters" : " specifies more than one charset";
-            throw new KvorumException(
-                    FailureCode.UNSUPPORTED_MEDIA_TYPE, "Content-Type " + name + fault + ": \"" + parameters + "\"");
-        }
-        return charset;
+    private static String charset(String header) {
+        return VertxHeaders.mediaTypes(header).stream()
+                .flatMap(type -> type.parameters().entrySet().stream())
+                .filter(parameter -> parameter.getKey().strip().equalsIgnoreCase("charset"))
+                .map(parameter -> parameter.getValue().strip().toLowerCase(Locale.ROOT))
+                .findFirst()
+                .orElse(null);
     }
 
     public boolean isJson() {
