@@ -60,6 +60,8 @@ ROWS = (
     Row("counter-8", "counter", FEW_CALLERS),
     Row("lock-single", "lock", 1, {"hold_ms": 0, "rest_ms": 0}, "p50_ms"),
     Row("lock-8", "lock", FEW_CALLERS, {"hold_ms": 2, "rest_ms": 20}, further_figures=("p99_ms",)),
+    Row("lock-32", "lock", 32, {"hold_ms": 2, "rest_ms": 20}, further_figures=("p99_ms",)),
+    Row("lock-8-beside-try", "lock", FEW_CALLERS, {"hold_ms": 2, "rest_ms": 20, "try_rate": 20}),
     Row("watch-single", "watch", 1, figure="p50_ms"),
     steady("steady", large_rate=0),
     steady("steady-beside-1mb", large_rate=5),

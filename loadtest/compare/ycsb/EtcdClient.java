@@ -16,6 +16,7 @@ import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -113,12 +114,36 @@ public final class EtcdClient implements StoreClient {
 
     @Override
     public Runnable lock(String name) {
+        Lock locks = client.getLockClient();
+        ByteSequence ownerKey = Round.await(locks.lock(utf8(name), lease())).getKey();
+        return () -> Round.await(locks.unlock(ownerKey));
+    }
+
+    /** jetcd has none. As in the Go client's {@code Mutex.TryLock}, the caller joins the waiters, and leaves unless it is the first. */
+    @Override
+    public Optional<Runnable> tryLock(String name) {
+        ByteSequence ownKey = utf8(name + "/" + Long.toHexString(lease()));
+        GetOption oldest = GetOption.builder()
+                .isPrefix(true)
+                .withSortField(GetOption.SortTarget.CREATE)
+                .withSortOrder(GetOption.SortOrder.ASCEND)
+                .withLimit(1)
+                .build();
+        Op join = Op.put(ownKey, ByteSequence.EMPTY, PutOption.builder().withLeaseId(lease()).build());
+        TxnResponse joined = Round.await(kv.txn().Then(join, Op.get(utf8(name + "/"), oldest)).commit());
+        Runnable leave = () -> Round.await(kv.delete(ownKey));
+        if (joined.getGetResponses().get(0).getKvs().get(0).getKey().equals(ownKey)) {
+            return Optional.of(leave);
+        }
+        leave.run();
+        return Optional.empty();
+    }
+
+    private long lease() {
         if (lease == null) {
             lease = Round.await(client.getLeaseClient().grant(LEASE_SECONDS)).getID();
         }
-        Lock locks = client.getLockClient();
-        ByteSequence ownerKey = Round.await(locks.lock(utf8(name), lease)).getKey();
-        return () -> Round.await(locks.unlock(ownerKey));
+        return lease;
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.kvorum.api.Value;
 import io.kvorum.api.WriteOptions;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.slf4j.LoggerFactory;
@@ -85,6 +86,11 @@ public final class KvorumClient implements StoreClient {
     @Override
     public Runnable lock(String name) {
         return kv.lock(name)::close;
+    }
+
+    @Override
+    public Optional<Runnable> tryLock(String name) {
+        return kv.tryLock(name).map(lock -> lock::close);
     }
 
     @Override

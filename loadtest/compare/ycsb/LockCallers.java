@@ -33,13 +33,8 @@ final class LockCallers {
 
             @Override
             public void run() {
-                Runnable release = client.lock(name);
-                int others = inside.getAndIncrement();
-                pause(hold);
-                inside.decrementAndGet();
-                release.run();
+                holdAndRelease(client.lock(name));
                 releasedNanos = System.nanoTime();
-                Round.require(others == 0, "another client held the lock at the same time");
                 pause(rest);
             }
 
@@ -48,6 +43,19 @@ final class LockCallers {
                 return releasedNanos;
             }
         };
+    }
+
+    /** One call of a loop that takes the lock only if it is free. */
+    void tryOnce(StoreClient client) {
+        client.tryLock(name).ifPresent(this::holdAndRelease);
+    }
+
+    private void holdAndRelease(Runnable release) {
+        int others = inside.getAndIncrement();
+        pause(hold);
+        inside.decrementAndGet();
+        release.run();
+        Round.require(others == 0, "another client held the lock at the same time");
     }
 
     private static void pause(Duration length) {

@@ -1,4 +1,5 @@
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -33,6 +34,9 @@ interface StoreClient {
 
     /** Waits for a lock, and returns what releases it. Only one thread of a client may use locks at a time. */
     Runnable lock(String name);
+
+    /** Like {@link #lock}, but empty at once if the lock is held. */
+    Optional<Runnable> tryLock(String name);
 
     /** The listener gets each text that is written under the prefix after this has returned. */
     AutoCloseable watch(String prefix, Consumer<String> listener);

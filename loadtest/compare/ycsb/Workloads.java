@@ -26,7 +26,7 @@ final class Workloads {
     private final Supplier<StoreClient> connector;
     private final StoreClient store;
 
-    /** Stands for another application: it watches, and writes the large values beside small ones. */
+    /** Stands for another application: it watches, tries locks, and writes the large values beside small ones. */
     private final StoreClient second;
 
     private final Set<String> loaded = new HashSet<>();
@@ -46,7 +46,7 @@ final class Workloads {
             case "get" -> closedLoop(callers, values(arguments)::getAny);
             case "cas" -> round -> round.closedLoop(callers, () -> new CompareAndSets(store, number(arguments, "writes"))).run();
             case "counter" -> counter(callers, "counter/" + arguments.get("row"));
-            case "lock" -> lockCallers(callers, arguments)::run;
+            case "lock" -> locks(callers, arguments);
             case "watch" -> round -> watch(round, callers);
             case "steady" -> steady(callers, values(arguments), number(arguments, "rate"), number(arguments, "large_rate"));
             default -> throw new IllegalArgumentException("unknown workload: " + arguments);
@@ -62,12 +62,14 @@ final class Workloads {
         return closedLoop(callers, () -> store.increment(key));
     }
 
-    private LockCallers lockCallers(int callers, Map<String, String> arguments) {
-        return new LockCallers(
+    private Workload locks(int callers, Map<String, String> arguments) {
+        LockCallers waiters = new LockCallers(
                 arguments.get("row"),
                 Stream.generate(connector).limit(callers).toList(),
                 Duration.ofMillis(number(arguments, "hold_ms")),
                 Duration.ofMillis(number(arguments, "rest_ms")));
+        int tries = Integer.parseInt(arguments.getOrDefault("try_rate", "0"));
+        return round -> waiters.run(round.background(tries == 0 ? 0 : 1, tries, () -> waiters.tryOnce(second)));
     }
 
     /** The watch ends with the round, so that it costs other workloads nothing. */

@@ -4,9 +4,10 @@
 #
 # - Count the lease from when you first sent the last write that succeeded, on a monotonic clock. Stop your work when it ends. A 200
 #   without an ETag means that the value has expired already.
+# - Wait with a reservation, which is the lock's value with a TTL of 3 seconds, and then confirm it. Do no work before that. If the
+#   confirmation gets a 412, reserve again with twice the TTL.
 # - Give each write an id, so that a repeat gets the original ETag and timestamp. Only the attempt with first=true waits in the queue.
-# - If an acquisition's outcome stays unknown, read the key with r=linearizable. If it has your id, acquire it again with If-Match, and
-#   take the token from that response.
+# - If an acquisition's outcome stays unknown, read the key with r=linearizable. If it has your id, confirm it with that ETag.
 # - After a 412 for a renewal, read it likewise. If it has your id and "renewed":true, a renewal was applied without your knowing, so
 #   renew with that ETag. Otherwise the lock is lost.
 # - After a 412 for a release, read it likewise, and release with that ETag only if it has your id.
@@ -25,20 +26,26 @@ write() {  # succeeds at 200, and keeps the ETag only then: that of a 412 is ano
   [[ $STATUS == [24]* ]] || send -m 3 --retry 1 --retry-all-errors "$WRITE" "$@"
   [[ $STATUS == 200 ]] && ETAG=$TAG
 }
-hold() {
-  write -X PUT -H "$1" -d '{"ttl":"30s","value":{"holder":"'"$HOSTNAME"'","id":"'"$ID"'","renewed":'"$2"'}}' "${@:3}"
+hold() {  # arguments: the condition, the TTL in seconds, "renewed", and further options of curl
+  write -X PUT -H "$1" -d '{"ttl":"'"$2"'s","value":{"holder":"'"$HOSTNAME"'","id":"'"$ID"'","renewed":'"$3"'}}' "${@:4}"
+}
+reserve() {
+  until hold 'If-None-Match: *' "$1" false -H 'X-Kvorum-Queue-Ms: 2000' -H "X-Kvorum-Waited-Ms: $(($(date +%s%3N) - SINCE))"; do
+    [[ $STATUS == 412 ]] || return 1
+    [[ $RESPONSE == *'"queued":true'* ]] || sleep 0.25
+  done
 }
 acquire() {
   ID=$(openssl rand -hex 16)
   SINCE=$(date +%s%3N)
-  until hold 'If-None-Match: *' false -H 'X-Kvorum-Queue-Ms: 6000' -H "X-Kvorum-Waited-Ms: $(($(date +%s%3N) - SINCE))"; do
-    [[ $STATUS == 412 ]] || { echo "$RESPONSE" >&2; return 1; }
-    [[ $RESPONSE == *'"queued":true'* ]] && continue
-    [[ $(curl -s -m 35 -o /dev/null -w '%{http_code}' -H 'If-None-Match: *' "$URL?wait=30s") == [34]04 ]] || sleep 1
+  local seconds=3
+  until reserve "$seconds" && [[ $ETAG ]] && hold "If-Match: $ETAG" 30 false; do
+    [[ $STATUS == 200 || $STATUS == 412 ]] || { echo "$RESPONSE" >&2; return 1; }
+    seconds=$((seconds < 30 ? 2 * seconds : 60))
   done
   [[ $RESPONSE =~ \"timestamp\":\"([0-9]+)\.([0-9]+) ]] && TOKEN=$((BASH_REMATCH[1] * 65536 + 10#${BASH_REMATCH[2]}))
 }
-renew() { hold "If-Match: ${ETAG:?}" true; }
+renew() { hold "If-Match: ${ETAG:?}" 30 true; }
 release() { write -X DELETE -H "If-Match: ${ETAG:?}"; }
 
 acquire && echo "token $TOKEN" && renew && release

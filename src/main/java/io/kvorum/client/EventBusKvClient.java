@@ -10,6 +10,7 @@ import io.kvorum.client.protocol.Requests;
 import io.kvorum.client.protocol.TimeoutLimit;
 import io.kvorum.client.watch.WatchTransport;
 import io.kvorum.failure.FailureCode;
+import io.kvorum.port.RetrySettings;
 import io.kvorum.request.Operation;
 import io.kvorum.request.RequestFields;
 import io.vertx.core.Future;
@@ -30,8 +31,9 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** The {@link KvClient} over the event bus of one Vert.x instance. The package documentation describes the messages. */
-final class EventBusKvClient extends AbstractKvClient {
+final class EventBusKvClient extends AbstractKvClient implements RetrySettings {
     private final Addresses addresses;
+    private volatile boolean closed;
 
     EventBusKvClient(Vertx vertx, String nodeId, Duration defaultTimeout) {
         super(vertx, KvClientOptions.checkedTimeout(defaultTimeout));
@@ -205,8 +207,20 @@ final class EventBusKvClient extends AbstractKvClient {
     }
 
     /** Closes only the watches, because the event bus belongs to the application. */
+    /** A write needs no retry to get past a node that hangs, because there is no other node to ask. */
+    @Override
+    public boolean retriesWrites() {
+        return true;
+    }
+
+    @Override
+    public boolean isClosed() {
+        return closed;
+    }
+
     @Override
     public Future<Void> close() {
+        closed = true;
         watches.close();
         return Future.succeededFuture();
     }

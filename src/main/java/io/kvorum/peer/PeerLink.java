@@ -11,7 +11,6 @@ import io.kvorum.protocol.PeerCall;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.VoteCodec;
 import io.kvorum.protocol.WatchCalls;
-import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.Replicas;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
@@ -171,10 +170,7 @@ final class PeerLink {
         // The call is not tracked, because its duration says nothing about the peer.
         Future<WriteAnswer> call = ifAdmitted(() -> send(PeerCalls.QUEUE, request, remainingMillis(request), hangUp));
         queuedInserts++;
-        return call.andThen(ended -> queuedInserts--)
-                .recover(failure -> ReplicaFailures.is(failure, FailureCode.NO_SUCH_ROUTE)
-                        ? forward(request.withPlace(null))
-                        : Future.failedFuture(failure));
+        return call.andThen(ended -> queuedInserts--);
     }
 
     private long remainingMillis(WriteRequest request) {

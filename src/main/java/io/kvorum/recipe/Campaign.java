@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * {@link #token} may be called outside the loop.
  */
 final class Campaign {
-    /** The pause between two waits for the lock. It is long enough for a polling candidate to take over from one that resigned. */
+    /** The pause after a term or a failure. It keeps a candidate whose listener always throws from spinning. */
     static final long PAUSE_MILLIS = 1000;
 
     /**
@@ -76,7 +76,7 @@ final class Campaign {
         cancelWait = Promise.promise();
         queue.get().take(options, cancelWait.future()).onComplete(taken -> {
             if (closed) {
-                (taken.succeeded() ? taken.result().release() : Future.<Void>succeededFuture()).onComplete(waited);
+                (taken.succeeded() ? taken.result().free() : Future.<Void>succeededFuture()).onComplete(waited);
                 return;
             }
             waited.complete();
@@ -162,7 +162,7 @@ final class Campaign {
         }
         lease.stopRenewing();
         Future<Void> returned = revoke(reason);
-        step = unlessStuck(returned, returned.compose(told -> lease.release()).andThen(released -> startAfterPause()));
+        step = unlessStuck(returned, returned.compose(told -> lease.free()).andThen(released -> startAfterPause()));
         return step;
     }
 

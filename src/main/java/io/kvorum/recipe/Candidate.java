@@ -37,8 +37,7 @@ public final class Candidate {
      * Gives up leadership, if held. Notifies the listener, releases the lock, and campaigns again after giving the
      * other candidates a second to take over.
      *
-     * @return a future that fails if no node confirmed the release. The next leader is then elected once the lease and
-     *     margin have expired
+     * @return a future that fails if no node confirmed the release. It is then retried until the client closes
      */
     public Future<Void> resign() {
         return confinement.run(() -> campaign.resign("The candidate has resigned"));

@@ -62,7 +62,7 @@ public final class KvElection {
 
     /**
      * Returns the current leader, using a linearizable read. A leader that has died is still reported until its lease
-     * and margin have expired.
+     * and margin have expired. So is a candidate that has reserved the lock, and is about to lead.
      */
     public Future<Optional<Leader>> leader() {
         return LockKey.holder(client, name);

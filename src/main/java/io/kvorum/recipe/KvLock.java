@@ -76,12 +76,11 @@ public final class KvLock implements Lock, Unlockable {
     }
 
     /**
-     * Releases the lock. This never releases a later holder's lock, so it is safe to call twice or after the lock was
-     * lost. Others are still excluded until {@link LockOptions#atLeast()} has elapsed, but this call does not wait for
-     * that.
+     * Releases the lock. This never releases a later holder's lock, so it is safe to call twice. Others are still excluded
+     * until {@link LockOptions#atLeast()} has elapsed, but this call does not wait for that.
      *
-     * @return a future that fails if no node confirmed the release. The lock then becomes free once its lease and
-     *     margin have expired
+     * @return a future that fails with {@link KvLockLostException} if this is the first release, and the lock was lost
+     *     before it. Otherwise it fails if no node confirmed the release, which is then retried until the client closes
      */
     public Future<Void> unlock() {
         released = true;
@@ -90,7 +89,7 @@ public final class KvLock implements Lock, Unlockable {
 
     /**
      * Like {@link #unlock()}, but ignores {@link LockOptions#atLeast()}, so that another process can run the job
-     * immediately.
+     * immediately. It reports no loss, which would hide the job's own failure.
      */
     @Override
     public Future<Void> unlockNow() {
@@ -99,21 +98,27 @@ public final class KvLock implements Lock, Unlockable {
     }
 
     /**
-     * Like {@link #unlock()}, but only logs a failure. Nothing waits for the release except {@code KvConnection.close}.
+     * Like {@link #unlock()}, but only logs a failure or a loss. Nothing waits for the release except {@code KvConnection.close}.
      */
     @Override
     public void release() {
-        finishBeforeClose.accept(unlockOrLog());
+        finishBeforeClose.accept(unlockOrLog().otherwise(loss -> {
+            LOG.warn("{}", loss.getMessage());
+            return null;
+        }));
     }
 
-    /** Always succeeds. */
+    /** Fails only with {@link KvLockLostException}. */
     Future<Void> unlockOrLog() {
-        return unlock().otherwise(failure -> {
+        return unlock().recover(failure -> {
+            if (failure instanceof KvLockLostException) {
+                return Future.failedFuture(failure);
+            }
             LOG.warn(
                     "Failed to release the lock {}, so it may remain held until its lease expires. Cause: {}",
                     PlainJson.text(name),
                     failure.getMessage());
-            return null;
+            return Future.succeededFuture();
         });
     }
 }

@@ -215,14 +215,16 @@ public final class KvSharedData implements SharedData {
     }
 
     /**
-     * Runs a block while holding a lock. The future completes after the release, so the client can then be closed. A
-     * failed release is only logged.
+     * Runs a block while holding a lock. The future completes after the release, so the client can then be closed. It fails
+     * with the block's own failure, or else with {@link KvLockLostException} if the lock was lost. A failed release is only
+     * logged.
      */
     @Override
     public <T> Future<T> withLock(String name, long timeout, Supplier<Future<T>> block) {
-        return lock(name, lockOptions.maxWait(Duration.ofMillis(timeout)))
-                .compose(lock ->
-                        Future.succeededFuture().compose(now -> call(block)).eventually(lock::unlockOrLog));
+        return lock(name, lockOptions.maxWait(Duration.ofMillis(timeout))).compose(lock -> Future.succeededFuture()
+                .compose(now -> call(block))
+                .compose(result -> lock.unlockOrLog().map(result), failure -> lock.unlockOrLog()
+                        .transform(any -> Future.failedFuture(failure))));
     }
 
     /** Wraps an exception as the {@code withLock} of Vert.x does. */

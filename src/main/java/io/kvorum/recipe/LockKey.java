@@ -6,22 +6,21 @@ import io.kvorum.client.GetResult;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.PutResult;
 import io.kvorum.runtime.PlainJson;
+import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** One contender's access to a lock's key. */
 final class LockKey extends LeasedKey {
     static final String PREFIX = "lock:";
 
-    private final String name;
-
     LockKey(Loop loop, String name, LockOptions options) {
-        super(loop, PREFIX + name, options);
-        this.name = name;
+        super(loop, PREFIX + name, name, options);
     }
 
     /** The named lock's holder; empty if the lock is free or has been released. */
@@ -33,24 +32,29 @@ final class LockKey extends LeasedKey {
                         : Optional.empty());
     }
 
-    /** Fails with {@link LockHeldException} if someone else holds the lock. */
     @Override
-    Future<PutResult> take(GetResult read) {
-        if (read.found() && !isOurs(read)) {
-            return held(describeState(read));
-        }
-        return claim(read).recover(this::explain);
+    LockHeldException refusal(GetResult found) {
+        return held(describeState(found));
     }
 
     @Override
-    Future<PutResult> claimIfAbsent(Duration timeout, Insert insert) {
-        return super.claimIfAbsent(timeout, insert).recover(this::explain);
+    boolean mayLapse() {
+        return false;
+    }
+
+    @Override
+    Future<PutResult> claim(String etag, Duration ttl) {
+        return super.claim(etag, ttl).recover(this::explain);
+    }
+
+    @Override
+    Future<PutResult> insert(Function<Value, Future<PutResult>> send) {
+        return super.insert(send).recover(this::explain);
     }
 
     private Future<PutResult> explain(Throwable failure) {
-        return failure instanceof ConditionFailedException
-                ? held("was just acquired by another client")
-                : Future.failedFuture(failure);
+        return Future.failedFuture(
+                failure instanceof ConditionFailedException ? held("was just acquired by another client") : failure);
     }
 
     private String describeState(GetResult read) {
@@ -79,7 +83,7 @@ final class LockKey extends LeasedKey {
                 : new JsonObject();
     }
 
-    private <T> Future<T> held(String state) {
-        return Future.failedFuture(new LockHeldException("The lock \"" + name + "\" " + state));
+    private LockHeldException held(String state) {
+        return new LockHeldException("The lock \"" + name + "\" " + state);
     }
 }

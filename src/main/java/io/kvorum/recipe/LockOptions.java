@@ -157,6 +157,18 @@ public final class LockOptions {
                 checkedLease(lease, inBackground), maxWait, margin, holder, atLeast, inBackground, readFirst);
     }
 
+    /** The TTL of the key when the lease begins. */
+    Duration ttl() {
+        return ttl(atLeast);
+    }
+
+    /** The TTL always covers what is left of the minimum hold time, because the holder may die before it releases the lock. */
+    Duration ttl(Duration kept) {
+        // One node's clock sets the expiry, and another's may check it. The margin covers their skew.
+        Duration leased = lease.plus(margin);
+        return kept.compareTo(leased) > 0 ? kept : leased;
+    }
+
     boolean readFirst() {
         return readFirst;
     }

@@ -22,6 +22,11 @@ record Loop(KvClient client, Clock clock, Scheduler scheduler, Entropy entropy) 
         return !(client instanceof RetrySettings settings) || settings.retriesWrites();
     }
 
+    /** Whether no retry can succeed any more. */
+    boolean isClientClosed() {
+        return client instanceof RetrySettings settings && settings.isClosed();
+    }
+
     /** Schedules a retry with randomized backoff, so that contenders do not retry in lockstep. */
     Scheduler.Cancellable afterAttempt(int number, long maxMillis, Runnable next) {
         return scheduler.after(Math.min(backoffMillis(number), maxMillis), next);

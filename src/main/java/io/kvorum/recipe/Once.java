@@ -3,7 +3,6 @@ package io.kvorum.recipe;
 import io.kvorum.client.ConditionFailedException;
 import io.kvorum.client.PutOptions;
 import io.kvorum.failure.FailureCode;
-import io.kvorum.port.RetrySettings;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -47,7 +46,7 @@ final class Once {
     }
 
     private void wake() {
-        acquisition.wakeIn(0);
+        acquisition.wake();
     }
 
     /** See {@link KvSharedData#onceEncoded}. The function's future must complete on the loop. */
@@ -84,7 +83,6 @@ final class Once {
     }
 
     private Future<Value> run(Supplier<Future<OnceResult>> function, Lease lease) {
-        lease.allowLapse();
         caller.runs(lease);
         return Future.succeededFuture()
                 .compose(now -> function.get())
@@ -96,7 +94,7 @@ final class Once {
     }
 
     private Future<Value> release(Lease lease, Throwable thrown) {
-        return lease.release()
+        return lease.free()
                 .onFailure(failure -> LOG.warn(
                         "Failed to release the key {}, so its next caller may wait until the lease expires. Cause: {}",
                         key.quoted(),
@@ -147,7 +145,7 @@ final class Once {
         boolean isInTime = isWithin(options.pendingTtl());
         attempt.onComplete(stored::complete, failure -> {
             boolean callerWaits = isInTime || (failure instanceof ConditionFailedException && number < MIN_ATTEMPTS);
-            if (mayPass(failure) && !isClientClosed() && (callerWaits || goOnInBackground(failure))) {
+            if (mayPass(failure) && !loop.isClientClosed() && (callerWaits || goOnInBackground(failure))) {
                 loop.scheduler()
                         .after(loop.backoffMillis(number), () -> follow(readAndWrite(done), number + 1, done, stored));
             } else {
@@ -158,10 +156,6 @@ final class Once {
 
     private boolean isWithin(Duration sinceReturn) {
         return Duration.ofNanos(loop.clock().nanoTime() - returnedNanos).compareTo(sinceReturn) < 0;
-    }
-
-    private boolean isClientClosed() {
-        return loop.client() instanceof RetrySettings settings && settings.isClosed();
     }
 
     /** Lets the caller leave, and returns whether storing goes on. So do the renewals, in case only the result fails to get through. */
@@ -183,7 +177,7 @@ final class Once {
             OnceEntry found = read.found() ? key.entry(read) : null;
             return found != null && found.isDone()
                     ? Future.succeededFuture(found)
-                    : write(done, LeasedKey.ifUnchanged(read));
+                    : write(done, LeasedKey.ifUnchanged(read.etag()));
         });
     }
 

@@ -7,12 +7,16 @@ import io.kvorum.client.PutResult;
 import io.kvorum.client.RejectedException;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.runtime.PlainJson;
+import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.util.function.Function;
 
 /** One caller's access to an idempotency key, whose pending entry is a lease. Used on the loop. */
 final class OnceKey extends LeasedKey {
+    private static final String UNKNOWN_HOLDER = "another caller";
+
     /** The caller's fingerprint as it is stored; null if there is none. */
     private final String digest;
 
@@ -31,17 +35,22 @@ final class OnceKey extends LeasedKey {
     }
 
     OnceKey(Loop loop, String key, KvOnceOptions options, OnceCallers.Caller caller) {
-        super(loop, key, options.forLease().readFirst(!caller.isAlone()));
+        super(loop, key, key, options.forLease().readFirst(!caller.isAlone()));
         this.digest = options.digest();
         this.caller = caller;
     }
 
+    @Override
+    boolean mayLapse() {
+        return true;
+    }
+
     /** An account that may only read still gets its replay. */
     @Override
-    Future<PutResult> claimIfAbsent(Duration timeout, Insert insert) {
-        return caller.claiming(super.claimIfAbsent(timeout, insert))
+    Future<PutResult> insert(Function<Value, Future<PutResult>> send) {
+        return caller.claiming(super.insert(send))
                 .recover(failure -> is(failure, FailureCode.FORBIDDEN)
-                        ? read(null).compose(this::take)
+                        ? read(null).compose(read -> Future.failedFuture(read.found() ? refusal(read) : failure))
                         : Future.failedFuture(failure));
     }
 
@@ -50,37 +59,42 @@ final class OnceKey extends LeasedKey {
     }
 
     @Override
-    Future<PutResult> take(GetResult read) {
+    Future<PutResult> claim(String etag, Duration ttl) {
+        if (etag != null || caller.latestClaim().isComplete()) {
+            return claimNow(etag, ttl);
+        }
         // Of a burst of duplicates only the first writes, because concurrent conditional writes to one key slow each
         // other down.
-        return read.found() || caller.latestClaim().isComplete()
-                ? claimIfFree(read)
-                : caller.latestClaim().transform(ended -> read(null)).compose(this::claimIfFree);
+        return caller.latestClaim()
+                .transform(ended -> read(null))
+                .compose(read -> read.found() && !isOurs(read) ? refuse(read) : claimNow(read.etag(), ttl));
     }
 
-    private Future<PutResult> claimIfFree(GetResult read) {
-        if (read.found() ? !isOurs(read) : caller.hasLapsedRunner()) {
-            return refuse(read);
+    private Future<PutResult> claimNow(String etag, Duration ttl) {
+        if (etag == null && caller.hasLapsedRunner()) {
+            return Future.failedFuture(inProgress(UNKNOWN_HOLDER));
         }
         // The winner of a race may have another fingerprint or be done, which even a caller that does not wait must
         // learn.
-        return caller.claiming(claim(read))
+        return caller.claiming(super.claim(etag, ttl))
                 .recover(failure -> failure instanceof ConditionFailedException
                         ? read(null).compose(this::refuse)
                         : Future.failedFuture(failure));
     }
 
     private Future<PutResult> refuse(GetResult read) {
-        if (!read.found()) {
-            return inProgress("another caller");
-        }
-        OnceEntry entry = entry(read);
-        return entry.isDone() ? Future.failedFuture(new AlreadyDoneException(entry)) : inProgress(entry.holder());
+        return Future.failedFuture(read.found() ? refusal(read) : inProgress(UNKNOWN_HOLDER));
     }
 
-    private Future<PutResult> inProgress(String holder) {
-        return Future.failedFuture(new KvInProgressException("The function for the key " + quoted()
-                + " is still being run by " + PlainJson.text(holder) + ". Try again later, or increase maxWait"));
+    @Override
+    RuntimeException refusal(GetResult found) {
+        OnceEntry entry = entry(found);
+        return entry.isDone() ? new AlreadyDoneException(entry) : inProgress(entry.holder());
+    }
+
+    private KvInProgressException inProgress(String holder) {
+        return new KvInProgressException("The function for the key " + quoted() + " is still being run by "
+                + PlainJson.text(holder) + ". Try again later, or increase maxWait");
     }
 
     /** Returns the entry that a read has found. Throws if the key is not for this caller to use. */

@@ -69,7 +69,7 @@ class QueueGatewayTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"20, 2000, 20, 2020", "9223372036854775807, 2000, 2500, 4500", "1000, 30000, 1000, 30000"})
+    @CsvSource({"20, 2000, 20, 2020", "9223372036854775807, 2000, 2000, 4000", "1000, 30000, 1000, 30000"})
     void the_wait_is_limited_and_adds_to_the_timeout_up_to_the_longest_one(
             long queueMillis, long timeoutMillis, long untilMillis, long deadlineMillis) {
         WriteRequest request = insert(queueMillis, timeoutMillis);

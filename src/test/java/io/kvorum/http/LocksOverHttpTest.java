@@ -133,6 +133,16 @@ class LocksOverHttpTest {
     }
 
     @Test
+    void a_shell_whose_reservation_was_lost_reserves_again_for_longer() throws IOException {
+        type("eval \"real_$(declare -f reserve)\"");
+        type("reserve() { echo -n \"$1 \"; real_reserve $1; (($1 > 3)) || curl -s -o /dev/null -X DELETE $URL; }");
+
+        assertThat(run("acquire; echo $?")).startsWith("3 6 ").endsWith(" 0");
+
+        assertThat(Long.parseLong(run("echo $TOKEN"))).isEqualTo(tokenOf(stored().json()));
+    }
+
+    @Test
     void a_shell_that_has_lost_the_lock_cannot_renew_or_release_that_of_java() throws IOException {
         assertThat(run("acquire; echo $?")).isEqualTo("0");
         await(NODE.client().delete("lock:report"));

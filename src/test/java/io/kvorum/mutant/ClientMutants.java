@@ -6,6 +6,9 @@ import java.util.List;
 final class ClientMutants {
     private static final String CALL = "client/transport/RetryingCall.java";
     private static final String LEASE = "recipe/Lease.java";
+    private static final String ACQUISITION = "recipe/Acquisition.java";
+    private static final String PLAN = "recipe/AcquisitionPlan.java";
+    private static final String WAITING = "recipe.LockWaitingTest";
     private static final String DELAY = "client.failover.CallDelayTest";
     private static final String LEASES = "recipe.LeaseTest";
     private static final String NO_CLIENT = "random clusters do not run the Java client";
@@ -42,14 +45,38 @@ final class ClientMutants {
                     .in(LEASE, "endNanos = sentNanos + terms", "endNanos = loop.clock().nanoTime() + terms")
                     .caughtByTest(LEASES, NO_CLIENT),
             Mutant.of("paused-holder-keeps-its-lease", "A lease lasts until its timer fires, however late that is.")
-                    .in(LEASE, "!over && loop.clock().nanoTime() - endNanos < 0", "!over")
+                    .in(LEASE, "return state != State.ENDED && hasTimeLeft();", "return state != State.ENDED;")
                     .caughtByTest(LEASES, NO_CLIENT),
             Mutant.of("holder-renews-a-foreign-lock", "A holder takes any value of the key for its own renewal.")
                     .in(LEASE, "key.isOurRenewal(read)", "read.found()")
                     .caughtByTest(LEASES, NO_CLIENT),
             Mutant.of("shortened-lease-keeps-its-end", "A lease is shortened only when the response arrives.")
                     .in(LEASE, "endNanos = nowNanos + Math.min(endNanos - nowNanos, length.toNanos());", "")
-                    .caughtByTest(LEASES, NO_CLIENT));
+                    .caughtByTest(LEASES, NO_CLIENT),
+            Mutant.of("release-hides-a-loss", "A release that finds another's key succeeds.")
+                    .in(LEASE, "released.succeeded() && !released.result()", "false")
+                    .caughtByTest(LEASES, NO_CLIENT),
+            Mutant.of("failed-release-is-dropped", "A release that has met an outage is not retried.")
+                    .in(LEASE, "this::tryRelease, terms.ttl()", "this::tryRelease, Duration.ZERO")
+                    .caughtByTest(WAITING, NO_CLIENT),
+            Mutant.of("work-under-reservation", "A reservation counts as the lock.")
+                    .in(ACQUISITION, "insert(step).map(this::reserved)", "beginLease(() -> insert(step))")
+                    .in(PLAN, "action == Action.RESERVE ? State.OURS : State.ACQUIRED", "State.ACQUIRED")
+                    .caughtByTest(WAITING, NO_CLIENT),
+            Mutant.of(
+                            "confirmation-has-no-condition",
+                            "A waiter confirms a reservation that another holder has replaced.")
+                    .in(
+                            "recipe/LeasedKey.java",
+                            "write(ours(false), ifUnchanged(etag)",
+                            "write(ours(false), (etag == null ? ifUnchanged(null) : PutOptions.DEFAULT.ifMatch(\"*\"))")
+                    .caughtByTest(WAITING, NO_CLIENT),
+            Mutant.of("waiter-reserves-whole-lease", "A waiter that has vanished blocks the lock for its lease.")
+                    .in(PLAN, "longestMillis), reservation)", "longestMillis), options.ttl())")
+                    .caughtByTest("sim.locks.QueueSchedulesTest", "only the simulation of locks has waiters"),
+            Mutant.of("waiters-take-all-connections", "A client opens a connection for each of its locks.")
+                    .in("recipe/LockQueues.java", "waitingInserts++;", "")
+                    .caughtByTest(WAITING, NO_CLIENT));
 
     private ClientMutants() {}
 }

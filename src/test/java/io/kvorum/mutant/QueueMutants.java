@@ -5,7 +5,6 @@ import java.util.List;
 /** How inserts wait for their key, which is how locks are handed over. */
 final class QueueMutants {
     private static final String QUEUE = "replication/paxos/WaitQueue.java";
-    private static final String PAUSES = "replication/paxos/QueuePauses.java";
     private static final String SEEDS = "sim.LockSimulationTest#healthy_clusters_hand_the_lock_over_in_order";
     private static final String SCHEDULES = "sim.locks.QueueSchedulesTest";
     private static final String NO_LOCKS = "only the simulation of locks has waiting inserts";
@@ -31,12 +30,6 @@ final class QueueMutants {
                     .caughtByTest(SEEDS, NO_LOCKS),
             Mutant.of("queue-not-announced", "A replica runs the writes of a key whose waiters are at the home.")
                     .in("replication/paxos/WaitQueues.java", "host.announce(key);", "")
-                    .caughtByTest(SCHEDULES, NO_LOCKS),
-            Mutant.of("queue-never-pauses", "A busy queue never leaves the key to clients that poll.")
-                    .in(PAUSES, "return isWanted && hasTurnBegun", "return false && hasTurnBegun")
-                    .caughtByTest(SCHEDULES, NO_LOCKS),
-            Mutant.of("pollers-starve-queue", "Another pause can begin before the queue has had the key.")
-                    .in(PAUSES, "isWanted && hasTurnBegun &&", "isWanted &&")
                     .caughtByTest(SCHEDULES, NO_LOCKS),
             Mutant.of("dead-attempt-heads-queue", "An attempt that a receipt refuses stays first in the queue.")
                     .in(QUEUE, "isRefused && !wasChosenFree &&", "isRefused &&")

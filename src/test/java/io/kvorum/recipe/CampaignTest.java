@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.MemoryKvClient.Fault;
 import io.kvorum.recipe.WatchedCluster.Program;
-import io.kvorum.recipe.WatchedCluster.Waiting;
 import io.kvorum.recipe.WatchedCluster.Watching;
 import io.kvorum.testing.VirtualTime;
 import io.vertx.core.Future;
@@ -16,6 +15,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Elections in virtual time. */
 class CampaignTest {
@@ -59,9 +59,9 @@ class CampaignTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void one_who_resigns_is_followed_by_another_and_campaigns_again(Waiting waiting) {
-        cluster.waiting = waiting;
+    @ValueSource(booleans = {true, false})
+    void one_who_resigns_is_followed_by_another_and_campaigns_again(boolean hasRoom) {
+        cluster.hasRoom = hasRoom;
         Campaign ada = candidate("Ada");
         Campaign bob = candidate("Bob");
         time.advance(35_000);

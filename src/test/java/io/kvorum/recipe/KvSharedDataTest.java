@@ -329,6 +329,16 @@ public class KvSharedDataTest {
     }
 
     @Test
+    void with_lock_fails_if_its_lock_was_lost_but_the_failure_of_its_block_comes_first() {
+        awaitFailure(shared.withLock("lost", () -> NODE.client().delete("lock:lost")), KvLockLostException.class);
+        awaitFailure(
+                shared.withLock("lost", () -> NODE.client()
+                        .delete("lock:lost")
+                        .compose(deleted -> Future.failedFuture(new ArithmeticException()))),
+                ArithmeticException.class);
+    }
+
+    @Test
     void waiters_that_were_interrupted_or_cancelled_do_not_keep_the_lock() {
         try (KvConnection kv = KvClient.connect(KvClientOptions.of(NODE.address()))) {
             KvSharedData data = KvSharedData.create(kv);

@@ -1,5 +1,6 @@
 package io.kvorum.recipe;
 
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static io.kvorum.testing.Futures.await;
 import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -139,7 +140,7 @@ class LeaseTest {
         assertThat(paused.isHeld()).isFalse();
         assertThat(taken().token()).isGreaterThan(paused.token());
 
-        await(paused.release());
+        awaitFailure(paused.release(), KvLockLostException.class);
         awaitFailure(take(0), LockHeldException.class);
     }
 
@@ -197,15 +198,57 @@ class LeaseTest {
         assertThat(storedEtag()).isEqualTo(taken);
     }
 
-    @Test
-    void a_late_attempt_of_ones_own_does_not_hide_that_another_had_the_lock() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_late_attempt_of_ones_own_does_not_hide_that_another_had_the_lock(boolean endsBeforeRenewal) {
         cluster.plan(Fault.REQUEST_LATE);
         Lease lease = taken();
         await(cluster.delete("lock:job"));
         await(taken().release());
         cluster.deliver();
+        if (endsBeforeRenewal) {
+            awaitFailure(lease.release(), KvLockLostException.class);
+            assertThat(cluster.value()).isNull();
+        }
         time.advance(LEASE / 3);
         assertThat(lease.isHeld()).isFalse();
+    }
+
+    @Test
+    void only_the_first_release_reports_a_loss_that_the_lease_s_clock_has_missed() {
+        Lease lease = await(take(FOR_A_MINUTE));
+        sleep(HOUR);
+        Lease next = taken();
+        assertThat(lease.isHeld()).isTrue();
+
+        assertThat(awaitFailure(lease.release(), KvLockLostException.class))
+                .hasMessageStartingWith("The lock \"job\" was lost before its release");
+        await(lease.release());
+        await(next.release());
+    }
+
+    @Test
+    void a_release_after_the_lease_reports_the_loss_even_in_an_outage() {
+        Lease lease = taken();
+        time.clock().advanceMillis(LEASE);
+        cluster.otherwise(() -> Fault.REFUSED);
+        assertThat(awaitFailure(lease.release(), KvLockLostException.class))
+                .hasMessageEndingWith("not renewed in time");
+    }
+
+    @Test
+    void a_release_whose_answer_was_lost_is_no_loss() {
+        Lease lease = taken();
+        cluster.plan(Fault.ANSWER_LOST);
+        await(lease.release());
+        assertThat(cluster.value()).isNull();
+    }
+
+    @Test
+    void the_release_after_a_failed_job_reports_no_loss() {
+        Lease lease = taken();
+        await(cluster.delete("lock:job"));
+        assertSucceeded(lease.releaseNow());
     }
 
     @Test

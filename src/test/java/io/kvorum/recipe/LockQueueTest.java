@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The waiters of one program, in virtual time and with a client that can neither queue nor hold a long poll. */
+/** The waiters of one program, in virtual time and with a client that cannot queue. */
 class LockQueueTest {
     private static final long FOR_EVER = Long.MAX_VALUE;
 
@@ -33,7 +33,7 @@ class LockQueueTest {
 
     private LockQueue queue(KvClient client, Runnable whenUnused) {
         Loop loop = new Loop(client, time.clock(), time.scheduler(), random::nextLong);
-        return new LockQueue(loop, "job", new ReleasePolls(() -> 1), whenUnused);
+        return new LockQueues(loop, whenUnused).of("job");
     }
 
     private KvClient counting() {
@@ -127,18 +127,5 @@ class LockQueueTest {
         await(cluster.delete("lock:job"));
         time.advance(Loop.LONGEST_BACKOFF_MILLIS);
         assertThat(next.succeeded()).isTrue();
-    }
-
-    @Test
-    void a_long_queue_lets_another_program_in() {
-        for (int i = 0; i < 2000; i++) {
-            take(queue, FOR_EVER).onSuccess(lease -> time.scheduler().after(97, lease::release));
-        }
-        for (int round = 0; round < 3; round++) {
-            time.advance(1000);
-            Future<Lease> other = take(otherProgram, LockQueue.LONGEST_TURN_MILLIS + LockQueue.PAUSE_MILLIS);
-            time.runUntil(other::isComplete, 10_000);
-            await(await(other).release());
-        }
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.client.MemoryKvClient.Fault;
 import io.kvorum.client.UnavailableException;
 import io.kvorum.recipe.WatchedCluster.Program;
-import io.kvorum.recipe.WatchedCluster.Waiting;
 import io.kvorum.testing.VirtualTime;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -15,7 +14,6 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -93,71 +91,24 @@ class LockSharingTest {
         assertThat(cluster.requests).isLessThanOrEqualTo(2 * (rounds.size() + 8));
     }
 
-    @ParameterizedTest
-    @CsvSource({"2,0", "8,0", "8,20"})
-    void clients_share_a_lock_on_nodes_that_do_not_queue(int count, long restMillis) {
-        cluster.waiting = Waiting.LONG_POLL;
-        List<Regular> clients = regulars(count, restMillis);
+    @Test
+    void a_lone_client_never_pauses() {
+        Regular lone = regulars(1, 0).get(0);
         time.advance(SECONDS * 1000L);
-        assertThat(clients)
-                .extracting(Regular::longestMillis)
-                .allMatch(millis -> millis < LockOptions.DEFAULT.maxWait().toMillis());
-    }
-
-    @ParameterizedTest
-    @CsvSource({"2,0,30", "100,0,7", "100,150,7", "500,0,1.6"})
-    void slow_clients_get_their_turns_on_nodes_that_do_not_queue(long holdMillis, long restMillis, double minRate) {
-        cluster.waiting = Waiting.LONG_POLL;
-        List<Regular> clients = new ArrayList<>();
-        for (long lagMillis : new long[] {0, 0, 0, 2, 4, 6, 8, 10}) {
-            Program program = cluster.program();
-            program.lagMillis = lagMillis;
-            clients.add(new Regular(
-                    restMillis, () -> program.queue("job").take(PATIENT).compose(lease -> sleep(holdMillis)
-                            .map(lease))));
-        }
-        time.advance(SECONDS * 1000L);
-        assertThat(clients)
-                .extracting(Regular::longestMillis)
-                .allMatch(millis -> millis < LockOptions.DEFAULT.maxWait().toMillis());
-        assertThat(clients.stream().mapToDouble(each -> each.rounds.size()).sum() / SECONDS)
-                .isGreaterThan(minRate);
+        assertThat(lone.longestMillis()).isLessThan(30);
     }
 
     @Test
-    void a_lone_client_pauses_for_one_that_polls_because_its_lock_has_no_queue() {
-        Program program = cluster.program();
-        new Regular(0, () -> program.queue("job").take(PATIENT).compose(lease -> sleep(100)
-                .map(lease)));
-        time.advance(50);
-        Future<Lease> polled = new EarlierWaiter(cluster.program()).poll(PATIENT);
-        assertThat(time.runUntil(polled::succeeded, LockQueue.LONGEST_TURN_MILLIS + LockQueue.PAUSE_MILLIS))
-                .isTrue();
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "1,0,1,true",
-        "1,0,1,false",
-        "2,0,1,true",
-        "8,20,2,true",
-        "8,20,2,false",
-        "30,0,1,true",
-        "1,20,7,true",
-        "1,20,7,false"
-    })
-    void clients_of_earlier_releases_and_of_this_one_do_not_starve_each_other_on_earlier_nodes(
-            int current, long restMillis, int earlier, boolean polls) {
-        cluster.waiting = Waiting.LONG_POLL;
-        List<Regular> ours = regulars(current, restMillis);
-        List<Regular> theirs = Stream.generate(() -> new EarlierWaiter(cluster.program()))
-                .limit(earlier)
-                .map(waiter -> new Regular(20, () -> polls ? waiter.poll(PATIENT) : waiter.watch(PATIENT)))
+    void eight_clients_with_a_fixed_lease_share_a_lock_within_a_short_wait() {
+        LockOptions fixed = LockOptions.DEFAULT.renew(false).maxWait(Duration.ofSeconds(2));
+        List<Regular> clients = Stream.generate(cluster::program)
+                .limit(8)
+                .map(program ->
+                        new Regular(0, () -> program.queue("job").take(fixed).compose(lease -> sleep(50)
+                                .map(lease))))
                 .toList();
         time.advance(SECONDS * 1000L);
-        assertThat(current < earlier ? ours : theirs)
-                .extracting(Regular::longestMillis)
-                .allMatch(millis -> millis < LockOptions.DEFAULT.maxWait().toMillis());
+        assertThat(clients).extracting(Regular::longestMillis).allMatch(millis -> millis < 1000);
     }
 
     @ParameterizedTest

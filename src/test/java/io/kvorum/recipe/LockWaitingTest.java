@@ -3,9 +3,10 @@ package io.kvorum.recipe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.MemoryKvClient.Fault;
+import io.kvorum.client.UnavailableException;
 import io.kvorum.recipe.WatchedCluster.Program;
-import io.kvorum.recipe.WatchedCluster.Waiting;
 import io.kvorum.testing.VirtualTime;
+import io.kvorum.version.HybridTimestamp;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
@@ -18,7 +19,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -49,10 +49,10 @@ class LockWaitingTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"QUEUE,3,20", "LONG_POLL,6,20", "NONE,48,520"})
+    @CsvSource({"true,4,20", "false,48,520"})
     void a_waiter_does_not_spin_and_gets_the_lock_soon_and_leaves_nothing_behind(
-            Waiting waiting, int requests, long millis) {
-        cluster.waiting = waiting;
+            boolean hasRoom, int requests, long millis) {
+        cluster.hasRoom = hasRoom;
         Lease holder = cluster.await(take());
         Future<Lease> waiter = take();
         time.advance(100);
@@ -62,7 +62,7 @@ class LockWaitingTest {
         assertThat(passesWithin(millis, holder, waiter)).isTrue();
 
         waiter.result().release();
-        time.advance(ReleasePolls.WAIT_MILLIS);
+        time.advance(2 * LockQueue.LINGER_MILLIS);
         assertThat(cluster.streams).isEmpty();
         assertThat(time.pendingTimers()).isZero();
     }
@@ -108,58 +108,135 @@ class LockWaitingTest {
         assertThat(time.runUntil(take()::succeeded, 300)).isTrue();
     }
 
-    static Stream<LockOptions> readingFirst() {
-        return Stream.of(waiting(200), PATIENT.readFirst(true), PATIENT.lease(Duration.ofHours(1)));
+    static Stream<LockOptions> allKinds() {
+        return Stream.of(
+                PATIENT,
+                waiting(900),
+                PATIENT.readFirst(true),
+                PATIENT.lease(Duration.ofHours(1)),
+                PATIENT.renew(false),
+                PATIENT.atLeast(Duration.ofHours(1)));
     }
 
     @ParameterizedTest
-    @MethodSource("readingFirst")
-    void a_caller_that_reads_first_queues_too_and_does_not_read_when_it_returns(LockOptions options) {
-        Program program = cluster.program();
-        Lease holder = cluster.await(take());
-        for (int round = 0; round < 2; round++) {
-            Future<Lease> waiter = program.queue("job").take(options);
-            time.advance(50);
-            Future<Lease> later = take();
-            time.advance(50);
-            assertThat(passesWithin(WOKEN_MILLIS, holder, waiter)).isTrue();
-            waiter.result().release();
-            holder = cluster.await(later);
-        }
-        assertThat(cluster.reads).isOne();
-    }
-
-    static Stream<LockOptions> outsideTheQueue() {
-        return Stream.of(PATIENT.renew(false), PATIENT.atLeast(Duration.ofSeconds(1)), PATIENT);
-    }
-
-    @ParameterizedTest
-    @MethodSource("outsideTheQueue")
-    void a_fixed_lease_a_minimum_hold_and_a_client_without_ids_wait_by_a_long_poll(LockOptions options) {
-        cluster.retriesWrites = !options.equals(PATIENT);
+    @MethodSource("allKinds")
+    void every_kind_of_waiter_gets_the_lock_before_a_later_one(LockOptions options) {
         Lease holder = cluster.await(take());
         Future<Lease> waiter = take(options);
-        time.advance(3000);
-        assertThat(cluster.queued).isEmpty();
+        time.advance(50);
+        take();
+        time.advance(500);
         assertThat(passesWithin(WOKEN_MILLIS, holder, waiter)).isTrue();
     }
 
     @Test
-    void a_lease_counts_from_its_request_which_waits_for_a_third_of_it_at_most() {
+    void a_client_that_does_not_retry_writes_queues_too() {
+        cluster.retriesWrites = false;
         Lease holder = cluster.await(take());
-        Future<Lease> waiter = take(PATIENT.lease(Duration.ofMillis(1500)));
-        time.advance(400);
-        assertThat(cluster.queued).singleElement().matches(insert -> insert.queueMillis == 500);
+        Future<Lease> waiter = take();
+        time.advance(3000);
+        assertThat(cluster.queued).hasSize(1);
         assertThat(passesWithin(WOKEN_MILLIS, holder, waiter)).isTrue();
-        waiter.result().stopRenewing();
-        time.advance(1100);
-        assertThat(waiter.result().isHeld()).isFalse();
+    }
+
+    /** Hands the lock to a waiter, whose answer is held back until the test delivers it. */
+    private Future<Lease> reservedBy(LockOptions options, Future<Void> cancelled) {
+        Lease holder = cluster.await(take());
+        Future<Lease> waiter = cluster.program().queue("job").take(options, cancelled);
+        time.advance(1000);
+        cluster.key("lock:job").plan(Fault.NONE, Fault.ANSWER_LATE);
+        cluster.await(holder.release());
+        assertThat(cluster.key("lock:job").value()).isNotNull();
+        return waiter;
+    }
+
+    private Future<Lease> reservedBy(LockOptions options) {
+        return reservedBy(options, Promise.<Void>promise().future());
     }
 
     @ParameterizedTest
-    @EnumSource
-    void a_wait_ends_on_time_and_names_the_holder(Waiting waiting) {
-        cluster.waiting = waiting;
+    @MethodSource("patientKinds")
+    void a_waiter_that_has_vanished_blocks_the_lock_for_three_seconds(LockOptions options) {
+        reservedBy(options);
+        time.advance(3000);
+        assertThat(cluster.key("lock:job").value()).isNull();
+    }
+
+    static Stream<LockOptions> patientKinds() {
+        return allKinds().filter(options -> options.maxWait().equals(PATIENT.maxWait()));
+    }
+
+    @Test
+    void the_lease_the_minimum_hold_and_the_token_come_from_the_confirmation() {
+        Future<Lease> waiter =
+                reservedBy(PATIENT.renew(false).lease(Duration.ofSeconds(2)).atLeast(Duration.ofHours(1)));
+        time.advance(1500);
+        long beforeConfirmation =
+                HybridTimestamp.ofMillis(time.clock().wallMillis()).packed();
+        cluster.key("lock:job").deliver();
+        Lease lease = cluster.await(waiter);
+
+        assertThat(lease.token()).isGreaterThanOrEqualTo(beforeConfirmation);
+        time.advance(1900);
+        assertThat(lease.isHeld()).isTrue();
+        time.advance(100);
+        assertThat(lease.isHeld()).isFalse();
+        time.advance(Duration.ofHours(1).toMillis() - 2500);
+        assertThat(cluster.key("lock:job").value()).isNotNull();
+    }
+
+    @Test
+    void a_waiter_whose_reservation_has_expired_waits_for_the_next_holder() {
+        Future<Lease> slow = reservedBy(PATIENT);
+        time.advance(3000);
+        Lease next = cluster.await(take());
+        cluster.key("lock:job").deliver();
+        time.advance(1000);
+        assertThat(passesWithin(WOKEN_MILLIS, next, slow)).isTrue();
+        assertThat(slow.result().token()).isGreaterThan(next.token());
+    }
+
+    @Test
+    void a_cancelled_waiter_gives_its_reservation_back_unconfirmed() {
+        Promise<Void> cancelled = Promise.promise();
+        Future<Lease> gone = reservedBy(PATIENT.atLeast(Duration.ofHours(1)), cancelled.future());
+        cancelled.complete();
+        cluster.key("lock:job").deliver();
+        time.runUntil(gone::isComplete, WOKEN_MILLIS);
+        assertThat(gone.cause()).isInstanceOf(CancellationException.class);
+        assertThat(cluster.key("lock:job").value()).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_release_that_met_an_outage_is_retried_until_its_client_closes(boolean closes) {
+        Lease job = cluster.await(take(PATIENT.renew(false).lease(Duration.ofMinutes(30))));
+        cluster.key("lock:job").otherwise(() -> Fault.REFUSED);
+        Future<Void> released = job.release();
+        time.advance(120_000);
+        assertThat(released.cause()).isInstanceOf(UnavailableException.class);
+
+        cluster.isClosed = closes;
+        time.advance(WOKEN_MILLIS);
+        cluster.key("lock:job").otherwise(() -> Fault.NONE);
+        time.advance(2000);
+        assertThat(cluster.key("lock:job").value() != null).isEqualTo(closes);
+        assertThat(time.pendingTimers()).isZero();
+    }
+
+    @Test
+    void the_retries_of_a_release_end_when_the_key_has_expired() {
+        Lease lease = cluster.await(take());
+        cluster.key("lock:job").otherwise(() -> Fault.REFUSED);
+        lease.release();
+        time.advance(PATIENT.ttl().toMillis() + 2000);
+        assertThat(time.pendingTimers()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_wait_ends_on_time_and_names_the_holder(boolean hasRoom) {
+        cluster.hasRoom = hasRoom;
         cluster.await(take(PATIENT.holder("Ada")));
         Program program = cluster.program();
         Future<Lease> first = program.queue("job").take(waiting(2500));
@@ -172,25 +249,12 @@ class LockWaitingTest {
         assertThat(first.cause()).hasMessage("The lock \"job\" is held by Ada");
     }
 
-    @ParameterizedTest
-    @CsvSource({"0,true", "200,true", "0,false", "200,false"})
-    void no_wait_fails_while_its_own_client_pauses(long waitMillis, boolean isBehind) {
-        LockQueue queue = cluster.program().queue("job");
-        Lease holder = cluster.await(queue.take(PATIENT));
-        time.advance(LockQueue.LONGEST_TURN_MILLIS);
-        cluster.await(holder.release());
-        if (isBehind) {
-            queue.take(PATIENT);
-        }
-        assertThat(cluster.await(queue.take(waiting(waitMillis))).isHeld()).isTrue();
-    }
-
     @Test
-    void no_wait_fails_while_the_queue_leaves_the_lock_free() {
+    void no_wait_fails_at_a_free_lock_that_the_queue_has_not_noticed() {
         cluster.await(take());
         LockQueue queue = cluster.program().queue("job");
         Future<Lease> first = queue.take(PATIENT);
-        time.advance(WatchedCluster.HOLD_MILLIS + 200);
+        time.advance(WatchedCluster.HOLD_MILLIS + 500);
         cluster.key("lock:job").purge();
         Lease outOfTurn = cluster.await(queue.take(waiting(50)));
         assertThat(passesWithin(WOKEN_MILLIS, outOfTurn, first)).isTrue();
@@ -235,34 +299,55 @@ class LockWaitingTest {
     }
 
     @Test
-    void the_waiters_for_a_thousand_locks_all_get_them_at_once() {
-        Program holding = cluster.program();
-        Program waiting = cluster.program();
-        List<String> names = IntStream.range(0, 1000).mapToObj(i -> "job" + i).toList();
-        List<Future<Lease>> holders =
-                names.stream().map(name -> holding.queue(name).take(PATIENT)).toList();
-        time.advance(100);
-        List<Future<Lease>> waiters =
-                names.stream().map(name -> waiting.queue(name).take(PATIENT)).toList();
-        time.advance(1000);
-        holders.forEach(holder -> holder.result().release());
-        time.advance(WOKEN_MILLIS);
+    void a_burst_of_free_locks_takes_few_connections_and_no_longer_than_one() {
+        Program program = cluster.program();
+        List<Future<Lease>> locks = IntStream.range(0, 1500)
+                .mapToObj(i -> program.queue("job" + i).take(PATIENT))
+                .toList();
+        time.advance(2 * WatchedCluster.HOP_MILLIS);
+        assertThat(locks).allMatch(Future::succeeded);
+        assertThat(cluster.mostConnections).isEqualTo(LockQueues.MAX_WAITING_INSERTS);
+    }
+
+    /** Lets a program wait for so many locks that others hold. */
+    private List<Future<Lease>> standBy(Program program, int locks) {
+        return IntStream.range(0, locks)
+                .mapToObj(i -> "job" + i)
+                .map(name -> {
+                    cluster.key("lock:" + name).put("lock:" + name, "of another");
+                    return program.queue(name).take(PATIENT);
+                })
+                .toList();
+    }
+
+    @Test
+    void a_program_that_waits_for_a_thousand_locks_limits_its_requests_and_gets_them_all() {
+        List<Future<Lease>> waiters = standBy(cluster.program(), 1000);
+        time.advance(3000);
+        cluster.requests = 0;
+        time.advance(4000);
+        assertThat(cluster.requests / 4).isBetween(300, 600);
+        assertThat(cluster.mostConnections).isEqualTo(LockQueues.MAX_WAITING_INSERTS);
+
+        IntStream.range(0, 1000).forEach(i -> cluster.key("lock:job" + i).purge());
+        time.advance(3500);
         assertThat(waiters).allMatch(Future::succeeded);
     }
 
     @Test
-    void a_program_that_polls_many_locks_limits_its_requests_and_its_long_polls() {
-        cluster.waiting = Waiting.LONG_POLL;
-        Program waiting = cluster.program();
-        for (int i = 0; i < 1000; i++) {
-            cluster.key("lock:job" + i).put("lock:job" + i, "of another");
-            waiting.queue("job" + i).take(PATIENT);
-        }
-        time.advance(3000);
-        cluster.requests = 0;
-        time.advance(4000);
-        assertThat(cluster.requests / 4).isBetween(400, 600);
-        assertThat(cluster.longPolls).hasSizeBetween(1, ReleasePolls.MAX_OPEN);
+    void a_standby_for_many_locks_still_gets_a_busy_one() {
+        Program standby = cluster.program();
+        standBy(standby, 100);
+        relock(cluster.program());
+        relock(cluster.program());
+        time.advance(1000);
+        assertThat(time.runUntil(standby.queue("job").take(PATIENT)::succeeded, 5000))
+                .isTrue();
+    }
+
+    private void relock(Program program) {
+        program.queue("job").take(PATIENT).onSuccess(lease -> time.scheduler()
+                .after(50, () -> lease.release().onSuccess(released -> relock(program))));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.kvorum.recipe;
 
 import static io.kvorum.testing.Futures.await;
+import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +12,7 @@ import io.kvorum.client.KvMirror;
 import io.kvorum.testing.Http;
 import io.kvorum.testing.TestNodes;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
 import java.io.IOException;
@@ -28,10 +30,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongConsumer;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.awaitility.Awaitility;
@@ -46,6 +48,20 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class RecipesDocumentationTest {
     private static final Pattern EXAMPLE = Pattern.compile("```java\n(.*?class (\\w+).*?)```", Pattern.DOTALL);
+
+    /** The recipes leave out their imports. */
+    private static final String IMPORTS = Stream.of(
+                    "io.kvorum.client.*",
+                    "io.kvorum.recipe.*",
+                    "io.kvorum.version.Value",
+                    "io.vertx.core.*",
+                    "io.vertx.core.shareddata.*",
+                    "io.vertx.ext.web.Router",
+                    "io.vertx.ext.web.handler.SessionHandler",
+                    "java.time.Duration",
+                    "java.util.function.Function")
+            .map(name -> "import " + name + ";")
+            .collect(Collectors.joining());
 
     @TempDir
     private static Path directory;
@@ -63,13 +79,12 @@ class RecipesDocumentationTest {
                 EXAMPLE.matcher(plainJavaSection() + Files.readString(Path.of("src/docs/develop/vertx-recipes.md")));
         while (example.find()) {
             names.add(example.group(2));
-            arguments.add(Files.writeString(directory.resolve(example.group(2) + ".java"), example.group(1))
+            arguments.add(Files.writeString(directory.resolve(example.group(2) + ".java"), IMPORTS + example.group(1))
                     .toString());
         }
         assertThat(names)
                 .as("each example has a test here")
-                .containsExactly(
-                        "Plain", "Report", "Nightly", "Scheduler", "Orders", "Seats", "Shop", "Flags", "Workers");
+                .containsExactly("Plain", "Report", "Orders", "Seats", "Shop", "Flags", "Workers");
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
                 .isZero();
         examples = new URLClassLoader(new URL[] {directory.toUri().toURL()});
@@ -99,40 +114,71 @@ class RecipesDocumentationTest {
         examples.close();
     }
 
-    /** Calls the only method of an example, and waits if it returns a future. */
-    private static Object run(String example, Object... arguments) throws ReflectiveOperationException {
+    /** Calls the only method of an example. */
+    private static Object call(String example, Object... arguments) throws ReflectiveOperationException {
         Method method = Stream.of(examples.loadClass(example).getDeclaredMethods())
                 .filter(any -> !any.isSynthetic())
                 .findFirst()
                 .orElseThrow();
         method.setAccessible(true);
-        Object result = method.invoke(null, arguments);
-        return result instanceof Future<?> future ? await(future) : result;
+        return method.invoke(null, arguments);
+    }
+
+    /** Calls an example on the event loop of a verticle, and yields the result of its future. */
+    private static Future<Object> inVerticle(Vertx vertx, String example, Object... arguments) {
+        Promise<Object> result = Promise.promise();
+        return vertx.deployVerticle(context -> ((Future<?>) call(example, arguments)).onSuccess(result::complete))
+                .compose(deployed -> result.future());
+    }
+
+    private static Object run(String example, Object... arguments) {
+        return await(inVerticle(kv.vertx(), example, arguments));
     }
 
     @Test
     void plain_java() throws Exception {
-        assertThat(run("Plain", nodes.address("node2"))).isEqualTo("new world");
+        assertThat(call("Plain", nodes.address("node2"))).isEqualTo("new world");
+    }
+
+    private static Future<Object> report(Function<Long, Future<?>> write) {
+        return inVerticle(
+                kv.vertx(), "Report", KvSharedData.create(kv.vertx(), kv.client()), write.andThen(Future::mapEmpty));
     }
 
     @Test
-    void lock() throws Exception {
-        List<Long> tokens = new ArrayList<>();
-        run("Report", kv, (LongConsumer) tokens::add);
-        run("Report", kv, (LongConsumer) tokens::add);
+    void lock() {
+        List<Long> tokens = new CopyOnWriteArrayList<>();
+        await(report(token -> Future.succeededFuture(tokens.add(token))));
+        await(report(token -> Future.succeededFuture(tokens.add(token))));
         assertThat(tokens.get(1)).isGreaterThan(tokens.get(0));
     }
 
     @Test
-    void job_that_runs_once() throws Exception {
-        AtomicInteger runs = new AtomicInteger();
-        run("Nightly", kv, (Runnable) runs::incrementAndGet);
-        run("Nightly", kv, (Runnable) runs::incrementAndGet);
-        assertThat(runs).hasValue(1);
+    void the_lock_s_example_passes_on_a_loss_and_releases_after_a_failure() {
+        awaitFailure(report(token -> kv.client().delete("lock:report")), KvLockLostException.class);
+        awaitFailure(
+                report(token -> Future.succeededFuture(Math.negateExact(Long.MIN_VALUE))), ArithmeticException.class);
+        assertThat(kv.get("lock:report").found()).isFalse();
+    }
+
+    private static Candidate campaign(KvConnection connection, String holder, List<String> told) {
+        KvElection election = KvSharedData.create(connection).election("scheduler");
+        return election.campaign(LockOptions.DEFAULT.holder(holder), new LeaderListener() {
+            @Override
+            public void elected(long token) {
+                // The listener of a connection may block.
+                told.add(holder + " starts " + connection.get("ready").text());
+            }
+
+            @Override
+            public void revoked(String reason) {
+                told.add(holder + " stops");
+            }
+        });
     }
 
     @Test
-    void the_leadership_passes_when_a_program_closes_its_connection() throws Exception {
+    void the_leadership_passes_when_a_program_closes_its_connection() {
         List<String> told = new CopyOnWriteArrayList<>();
         List<String> observed = new CopyOnWriteArrayList<>();
         KvElection election = KvSharedData.create(kv).election("scheduler");
@@ -140,19 +186,15 @@ class RecipesDocumentationTest {
                 leader -> observed.add(leader.map(Leader::holder).orElse("")));
         Candidate second;
         try (KvConnection first = KvClient.connect(KvClientOptions.of(nodes.address("node3")))) {
-            // A listener may block.
-            LongConsumer start =
-                    token -> told.add("a starts " + first.get("ready").text());
-            run("Scheduler", first, "a", start, (Runnable) () -> told.add("a stops"));
+            campaign(first, "a", told);
             Awaitility.await().until(() -> observed.contains("a") && !told.isEmpty());
-            second = (Candidate) run("Scheduler", kv, "b", (LongConsumer) token -> told.add("b starts"), (Runnable)
-                    () -> told.add("b stops"));
+            second = campaign(kv, "b", told);
         }
-        Awaitility.await().until(() -> second.isLeader() && observed.contains("b"));
+        Awaitility.await().until(() -> told.contains("b starts yes") && observed.contains("b"));
         assertThat(kv.await(election.leader())).map(Leader::holder).hasValue("b");
         kv.await(second.close());
         kv.await(observer.close());
-        assertThat(told).containsExactly("a starts yes", "a stops", "b starts", "b stops");
+        assertThat(told).containsExactly("a starts yes", "a stops", "b starts yes", "b stops");
         assertThat(kv.await(election.leader())).isEmpty();
     }
 
@@ -166,7 +208,7 @@ class RecipesDocumentationTest {
     @Test
     void configuration() throws Exception {
         kv.put("flags/checkout", "off");
-        try (KvMirror flags = (KvMirror) run("Flags", kv)) {
+        try (KvMirror flags = (KvMirror) run("Flags", kv.client())) {
             assertThat(flags.text("flags/checkout")).isEqualTo("off");
             kv.put("flags/checkout", "on");
             Awaitility.await().until(() -> "on".equals(flags.text("flags/checkout")));
@@ -176,9 +218,11 @@ class RecipesDocumentationTest {
     @Test
     void a_worker_is_present_until_its_key_expires() throws Exception {
         try (KvConnection first = KvClient.connect(KvClientOptions.of(nodes.address("node2")))) {
-            KvMirror workers = (KvMirror) run("Workers", first, "a", "host-a");
+            KvMirror workers = (KvMirror)
+                    await(inVerticle(first.vertx(), "Workers", first.vertx(), first.client(), "a", "host-a"));
             try (KvConnection second = KvClient.connect(KvClientOptions.of(nodes.address("node3")))) {
-                KvMirror same = (KvMirror) run("Workers", second, "b", "host-b");
+                KvMirror same = (KvMirror)
+                        await(inVerticle(second.vertx(), "Workers", second.vertx(), second.client(), "b", "host-b"));
                 assertThat(same.asMap()).containsOnlyKeys("workers/a", "workers/b");
             }
             Awaitility.await().until(() -> "host-b".equals(workers.text("workers/b")));
@@ -217,7 +261,7 @@ class RecipesDocumentationTest {
 
     private static HttpRequest cartOfShopIn(String node) throws ReflectiveOperationException {
         Vertx vertx = nodes.vertx(node);
-        Router shop = (Router) run("Shop", vertx, KvClient.eventBus(vertx, node));
+        Router shop = (Router) call("Shop", vertx, KvClient.eventBus(vertx, node));
         int port = await(vertx.createHttpServer().requestHandler(shop).listen(0, "127.0.0.1"))
                 .actualPort();
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/cart"))

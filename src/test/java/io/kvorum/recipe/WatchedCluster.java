@@ -24,16 +24,12 @@ import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Supplier;
 
-/**
- * Keys with watches, long polls and queues in virtual time. Requests, answers and events each take {@link #HOP_MILLIS}. Expiry brings no
- * event, and a queue never pauses.
- */
+/** Keys with watches and queues in virtual time. Requests, answers and events each take {@link #HOP_MILLIS}. Expiry brings no event. */
 final class WatchedCluster implements KvClient, InsertQueue, RetrySettings {
     static final long HOP_MILLIS = 2;
 
@@ -45,29 +41,28 @@ final class WatchedCluster implements KvClient, InsertQueue, RetrySettings {
         SILENT
     }
 
-    /** The best way in which the nodes let a client wait for a lock. */
-    enum Waiting {
-        QUEUE,
-        LONG_POLL,
-        NONE
-    }
-
     /** How long a node holds a queued insert. */
     static final long HOLD_MILLIS = 2000;
 
     final VirtualTime time = new VirtualTime();
     final List<Stream> streams = new ArrayList<>();
     Watching watching = Watching.WORKS;
-    Waiting waiting = Waiting.QUEUE;
+
+    /** Whether the nodes have room for inserts that wait. */
+    boolean hasRoom = true;
+
     int requests;
     int reads;
     boolean failsReads;
     boolean retriesWrites = true;
+    boolean isClosed;
 
     final List<Insert> queued = new ArrayList<>();
 
-    /** The open long polls, each with its key. */
-    final Map<Promise<Void>, String> longPolls = new LinkedHashMap<>();
+    /** The inserts that have asked to wait and are not answered yet, and the most that there have been. */
+    private int connections;
+
+    int mostConnections;
 
     private boolean inCloud;
 
@@ -79,17 +74,12 @@ final class WatchedCluster implements KvClient, InsertQueue, RetrySettings {
 
     /** A program with a client of its own. */
     final class Program {
-        /** How late its timers fire. That makes it lose every race, as a distant or busy machine does. */
-        long lagMillis;
-
-        private final Scheduler scheduler = (millis, task) -> time.scheduler().after(millis + lagMillis, task);
-        final Loop loop = new Loop(WatchedCluster.this, time.clock(), scheduler, random::nextLong);
+        final Loop loop = new Loop(WatchedCluster.this, time.clock(), time.scheduler(), random::nextLong);
         final LockWatches watches = new LockWatches(loop, () -> {});
-        private final Map<String, LockQueue> queues = new HashMap<>();
-        private final ReleasePolls polls = new ReleasePolls(queues::size);
+        private final LockQueues queues = new LockQueues(loop, () -> {});
 
         LockQueue queue(String name) {
-            return queues.computeIfAbsent(name, any -> new LockQueue(loop, name, polls, () -> queues.remove(name)));
+            return queues.of(name);
         }
     }
 
@@ -146,28 +136,11 @@ final class WatchedCluster implements KvClient, InsertQueue, RetrySettings {
     @Override
     public Future<GetResult> get(String key, GetOptions options) {
         reads++;
-        return request(() -> options.maxWait() == null ? read(key, options) : longPoll(key, options));
+        return request(() -> read(key, options));
     }
 
     private Future<GetResult> read(String key, GetOptions options) {
         return failsReads ? Future.failedFuture(MemoryKvClient.outage()) : delayed(key(key).get(key, options), 2);
-    }
-
-    private Future<GetResult> longPoll(String key, GetOptions options) {
-        if (waiting == Waiting.NONE) {
-            return Future.failedFuture(new IllegalStateException("The test wants it so"));
-        }
-        if (key(key).value() == null) {
-            return read(key, options);
-        }
-        Promise<Void> ended = Promise.promise();
-        longPolls.put(ended, key);
-        Scheduler.Cancellable timer = time.scheduler().after(options.maxWait().toMillis(), ended::tryComplete);
-        return ended.future().compose(any -> {
-            timer.cancel();
-            longPolls.remove(ended);
-            return read(key, options);
-        });
     }
 
     @Override
@@ -176,7 +149,7 @@ final class WatchedCluster implements KvClient, InsertQueue, RetrySettings {
     }
 
     final class Insert implements QueuedInsert {
-        final long queueMillis;
+        private final long queueMillis;
         private final String key;
         private final Supplier<Future<PutResult>> apply;
         private final long sinceMillis;
@@ -190,11 +163,12 @@ final class WatchedCluster implements KvClient, InsertQueue, RetrySettings {
             this.apply = apply;
             this.queueMillis = queueMillis;
             this.sinceMillis = time.clock().wallMillis() - waitedMillis;
-            this.result = request(this::arrive);
+            mostConnections = Math.max(mostConnections, ++connections);
+            this.result = request(this::arrive).andThen(ended -> connections--);
         }
 
         private Future<PutResult> arrive() {
-            wasQueued = waiting == Waiting.QUEUE && key(key).value() != null;
+            wasQueued = hasRoom && key(key).value() != null;
             if (wasQueued) {
                 queued.add(this);
                 timer = time.scheduler().after(Math.min(queueMillis, HOLD_MILLIS), this::run);
@@ -243,9 +217,7 @@ final class WatchedCluster implements KvClient, InsertQueue, RetrySettings {
                     .filter(insert -> insert.key.equals(key) && key(key).value() == null)
                     .min(Comparator.comparingLong(insert -> insert.sinceMillis))
                     .ifPresent(Insert::run);
-            return deleted.onSuccess(any -> List.copyOf(longPolls.keySet()).stream()
-                    .filter(poll -> key.equals(longPolls.get(poll)))
-                    .forEach(Promise::tryComplete));
+            return deleted;
         });
     }
 
@@ -262,6 +234,11 @@ final class WatchedCluster implements KvClient, InsertQueue, RetrySettings {
     @Override
     public boolean retriesWrites() {
         return retriesWrites;
+    }
+
+    @Override
+    public boolean isClosed() {
+        return isClosed;
     }
 
     @Override

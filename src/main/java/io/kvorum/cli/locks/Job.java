@@ -41,6 +41,9 @@ final class Job implements AutoCloseable {
     private final Consumer<String> tell;
     private final SignalProbe inGroup;
     private final SignalProbe outsideGroup;
+    private final String id = UUID.randomUUID().toString();
+    private final String marker = MARKER + "=" + id;
+    private final Watchdog watchdog;
     private final Semaphore events = new Semaphore(0);
 
     private ProcessTree tree;
@@ -56,6 +59,7 @@ final class Job implements AutoCloseable {
         this.tell = tell;
         this.inGroup = SignalProbe.inProcessGroup(signals.numbers());
         this.outsideGroup = SignalProbe.outsideProcessGroup(signals.numbers());
+        this.watchdog = new Watchdog(marker, grace, signals.numbers());
         signals.onSignal(events::release);
     }
 
@@ -69,11 +73,11 @@ final class Job implements AutoCloseable {
         if (signals.peek().isPresent()) {
             return signals.peek().orElseThrow().exitStatus();
         }
-        String id = UUID.randomUUID().toString();
         Map<String, String> marked = new HashMap<>(variables);
         marked.put(MARKER, id);
         Process command = ChildProcess.start(words, marked);
-        tree = new ProcessTree(command.toHandle(), MARKER + "=" + id);
+        tree = new ProcessTree(List.of(command.toHandle()), marker, ProcessStatus.of(ProcessHandle.current()));
+        watchdog.watch(tree.members());
         CompletableFuture<?> unused = command.onExit().thenRun(events::release);
         unused = abort.thenRun(events::release);
         while (command.isAlive()) {
@@ -91,7 +95,7 @@ final class Job implements AutoCloseable {
     private void awaitOrphans(CompletableFuture<?> abort) {
         long startNanos = clock.nanoTime();
         boolean told = false;
-        for (supervise(abort); !isOver(); supervise(abort)) {
+        for (supervise(abort); !tree.isOver(); supervise(abort)) {
             if (!told && endingSinceNanos == null && millisSince(startNanos) >= IDLE_POLL_MILLIS) {
                 told = true;
                 tell.accept("Waiting for the command's background processes ("
@@ -104,19 +108,10 @@ final class Job implements AutoCloseable {
         }
     }
 
-    /** Searches twice, because one search misses a process that starts another and ends meanwhile. */
-    private boolean isOver() {
-        for (int search = 0; search < 2 && tree.members().isEmpty(); search++) {
-            tree.search();
-        }
-        return tree.members().isEmpty();
-    }
-
     private void supervise(CompletableFuture<?> abort) {
         if (abort.isDone() && endingSinceNanos == null) {
             endingSinceNanos = clock.nanoTime();
-            tree.search();
-            tree.members().forEach(ProcessHandle::destroy);
+            tree.signalAll(ProcessHandle::destroy);
         }
         tree.refresh();
         awaitSignalOfGroup();
@@ -124,9 +119,9 @@ final class Job implements AutoCloseable {
         if (endingSinceNanos == null) {
             tree.dropDaemons();
         } else if (millisSince(endingSinceNanos) >= grace.toMillis()) {
-            tree.search();
-            tree.members().forEach(ProcessHandle::destroyForcibly);
+            tree.signalAll(ProcessHandle::destroyForcibly);
         }
+        watchdog.watch(tree.roots());
     }
 
     /** A signal to the group may have ended the command before the JVM has told us of it. */
@@ -217,6 +212,7 @@ final class Job implements AutoCloseable {
             // Processes are left only after an exception, and the lock is released next.
             tree.members().forEach(ProcessHandle::destroyForcibly);
         }
+        watchdog.close();
         inGroup.close();
         outsideGroup.close();
     }

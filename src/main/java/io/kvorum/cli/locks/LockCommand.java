@@ -16,6 +16,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.FailureCode.Exit;
 import io.kvorum.port.Clock;
 import io.kvorum.recipe.KvLock;
+import io.kvorum.recipe.KvLockLostException;
 import io.kvorum.recipe.KvSharedData;
 import io.kvorum.recipe.LockHeldException;
 import io.kvorum.recipe.LockOptions;
@@ -41,13 +42,13 @@ import picocli.CommandLine.Spec;
         description = {
             "Run a command while holding a lock.",
             "The command receives the fencing token in " + LockCommand.TOKEN
-                    + ", and is terminated if the lock is lost. Signals are forwarded to the command. The lock is held"
+                    + ", and is terminated if the lock is lost or this process is killed. Signals are forwarded to the command. The lock is held"
                     + " until the command and all its background jobs have exited."
         },
         exitCodeList = {
             "any:the exit status of COMMAND is passed through, even if it matches a status listed below",
             "0:the command was skipped because another client held the lock (only with --skip-if-held)",
-            "1:the lock was lost and the command was terminated, or the node rejected the request",
+            "1:the lock was lost while the command was running, or the node rejected the request",
             "2:invalid usage",
             "4:the lock is held by another client and was not released in time",
             "5:the cluster is unavailable and did not recover in time",
@@ -68,7 +69,7 @@ public final class LockCommand extends ClientCommand {
     /** The lock is awaited in steps, after each of which a new reason for the wait is reported. */
     private static final Duration STEP = Duration.ofSeconds(1);
 
-    /** The step while the lock is held. It is long, because the lock's queue pauses for the read that ends a step. */
+    /** The step while the lock is held. It is long, because others may pass this waiter between two steps. */
     private static final Duration QUEUED_STEP = Duration.ofSeconds(30);
 
     private final Clock clock = new SystemClock();
@@ -144,11 +145,7 @@ public final class LockCommand extends ClientCommand {
                 if (lock.isEmpty()) {
                     return signals.peek().map(CaughtSignals.Signal::exitStatus).orElse(0);
                 }
-                try {
-                    return run(lock.get(), grace, signals);
-                } finally {
-                    release(session, lock.get());
-                }
+                return runAndRelease(session, lock.get(), grace, signals);
             });
         }
     }
@@ -266,39 +263,44 @@ public final class LockCommand extends ClientCommand {
                 : failure;
     }
 
-    private int run(KvLock lock, Duration grace, CaughtSignals signals) {
-        CompletableFuture<String> lost = lock.lost().toCompletionStage().toCompletableFuture();
+    private int runAndRelease(CommandSession session, KvLock lock, Duration grace, CaughtSignals signals) {
         int commandStatus;
-        try (Job job = new Job(signals, grace, clock, console()::tell)) {
-            try {
-                commandStatus = job.run(words, Map.of(TOKEN, Long.toString(lock.token())), lost);
-            } finally {
-                commandStarted = job.hasStarted();
-            }
+        Optional<KvLockLostException> loss;
+        try {
+            commandStatus = run(lock, grace, signals);
+        } finally {
+            loss = release(session, lock);
         }
         if (signals.termination().isPresent()) {
             return signals.termination().orElseThrow().exitStatus();
         }
-        if (!lock.isHeld()) {
-            throw new CliException(
-                    Exit.ERROR,
-                    "lock_lost",
-                    "The lock \"" + name + "\" was lost while the command was running. " + lost.join());
+        if (loss.isPresent()) {
+            throw new CliException(Exit.ERROR, "lock_lost", loss.orElseThrow().getMessage());
         }
         return commandStatus;
     }
 
-    /** The work is done by now, so a failure here does not change the exit status. */
-    private void release(CommandSession session, KvLock lock) {
-        boolean held = lock.isHeld();
+    private int run(KvLock lock, Duration grace, CaughtSignals signals) {
+        CompletableFuture<String> lost = lock.lost().toCompletionStage().toCompletableFuture();
+        try (Job job = new Job(signals, grace, clock, console()::tell)) {
+            try {
+                return job.run(words, Map.of(TOKEN, Long.toString(lock.token())), lost);
+            } finally {
+                commandStarted = job.hasStarted();
+            }
+        }
+    }
+
+    /** Returns the lock's loss, if there was one. The work is done by now, so any other failure does not change the exit status. */
+    private Optional<KvLockLostException> release(CommandSession session, KvLock lock) {
         try {
             // A command that never started has not used its turn, so another machine may run it.
             session.await(commandStarted ? lock.unlock() : lock.unlockNow());
+        } catch (KvLockLostException loss) {
+            return Optional.of(loss);
         } catch (KvClientException e) {
-            if (held) {
-                console()
-                        .tell("Could not release the lock, so it may stay held until its lease expires. " + e.detail());
-            }
+            console().tell("Could not release the lock, so it may stay held until its lease expires. " + e.detail());
         }
+        return Optional.empty();
     }
 }

@@ -3,22 +3,29 @@ package io.kvorum.cli.locks;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * A command and the processes that it has started. An orphan no longer shows up as a descendant. Processes are therefore remembered once
  * seen, and unseen orphans are found by an inherited environment variable.
  */
 final class ProcessTree {
-    private final ProcessHandle command;
-    private final String marker;
-    private final ProcessStatus own = ProcessStatus.of(ProcessHandle.current());
-    private final Set<ProcessHandle> members = new LinkedHashSet<>();
+    /** The processes that count whatever they look like. The command is no daemon, even if it calls {@code setsid}. */
+    private final List<ProcessHandle> started;
 
-    /** @param marker a {@code NAME=value} that only the environment of this command has */
-    ProcessTree(ProcessHandle command, String marker) {
-        this.command = command;
+    private final String marker;
+    private final ProcessStatus own;
+    private final Set<ProcessHandle> members;
+
+    /**
+     * @param marker a {@code NAME=value} that only the environment of this command has
+     * @param own the status of the process that has started the command
+     */
+    ProcessTree(List<ProcessHandle> started, String marker, ProcessStatus own) {
+        this.started = started;
         this.marker = marker;
-        members.add(command);
+        this.own = own;
+        this.members = new LinkedHashSet<>(started);
     }
 
     /** The processes as of the last refresh. */
@@ -28,10 +35,11 @@ final class ProcessTree {
 
     /** The command while it runs; after that, the processes that it left behind, without their descendants. */
     List<ProcessHandle> leaders() {
-        return members.contains(command) ? List.of(command) : roots();
+        return members.containsAll(started) ? started : roots();
     }
 
-    private List<ProcessHandle> roots() {
+    /** The processes whose parent is no member. */
+    List<ProcessHandle> roots() {
         return members.stream()
                 .filter(process -> process.parent().filter(members::contains).isEmpty())
                 .toList();
@@ -52,10 +60,23 @@ final class ProcessTree {
         refresh();
     }
 
+    /** Searches twice, because one search misses a process that starts another and ends meanwhile. */
+    boolean isOver() {
+        for (int search = 0; search < 2 && members.isEmpty(); search++) {
+            search();
+        }
+        return members.isEmpty();
+    }
+
+    void signalAll(Consumer<ProcessHandle> signal) {
+        search();
+        members.forEach(signal);
+    }
+
     /** Removes the orphans that are meant to outlive the command, with their descendants. */
     void dropDaemons() {
         for (ProcessHandle root : roots()) {
-            if (!root.equals(command) && isDaemon(root)) {
+            if (!started.contains(root) && isDaemon(root)) {
                 members.remove(root);
                 root.descendants().forEach(members::remove);
             }

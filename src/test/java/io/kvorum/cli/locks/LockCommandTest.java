@@ -165,6 +165,17 @@ class LockCommandTest extends CliTest {
     }
 
     @Test
+    void a_loss_that_only_the_release_finds_fails_the_command() throws Exception {
+        CompletableFuture<Outcome> ended = CompletableFuture.supplyAsync(() ->
+                lock("o --lease 1h --", "sh", "-c", "echo > \"$0\"; while [ -e \"$0\" ]; do sleep 0.02; done", file()));
+        written();
+        await(NODE.client().delete("lock:o"));
+        Files.delete(Path.of(file()));
+
+        ended.get(1, TimeUnit.MINUTES).failed(1, "lock_lost");
+    }
+
+    @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "Only Linux has /proc and setsid")
     @Tag("medium")
     void the_lock_is_held_for_a_background_job_but_not_for_daemons() throws Exception {

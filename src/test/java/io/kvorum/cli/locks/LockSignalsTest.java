@@ -47,6 +47,7 @@ class LockSignalsTest {
     private Path files;
 
     private Process kvorum;
+    private String killAfter = "5m";
 
     private String name() {
         return files.getFileName().toString();
@@ -62,7 +63,7 @@ class LockSignalsTest {
         // A build that runs in the background ignores SIGINT, and its children would too.
         List<String> words = new ArrayList<>(List.of("setsid", "env", "--default-signal"));
         words.addAll(Java.shortLived("-cp", System.getProperty("java.class.path"), Main.class.getName()));
-        words.addAll(List.of("lock", name(), "--server", NODE.address(), "--kill-after", "5m", "--"));
+        words.addAll(List.of("lock", name(), "--server", NODE.address(), "--kill-after", killAfter, "--"));
         words.addAll(List.of(command));
         kvorum = new ProcessBuilder(words)
                 .directory(files.toFile())
@@ -154,6 +155,26 @@ class LockSignalsTest {
         send("TERM", to);
         assertGotOnce("TERM");
         assertHeldUntilTheEnd(143);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"alone", "group"})
+    void the_job_of_a_killed_process_is_told_to_end_and_then_killed(String to) throws Exception {
+        killAfter = "2s";
+        // This worker survives SIGTERM, and its own session puts it beyond a signal to the group.
+        start("setsid", "sh", "-c", "sh worker & echo $! > pid; echo written >> notes; wait");
+        awaitNote("written");
+        ProcessHandle worker = ProcessHandle.of(
+                        Long.parseLong(Files.readString(files.resolve("pid")).strip()))
+                .orElseThrow();
+
+        send("KILL", to);
+
+        awaitNote("TERM");
+        // Where nobody reaps orphans, a dead one still counts as alive. But it has no program any more.
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> worker.info().command().isEmpty());
     }
 
     @Test

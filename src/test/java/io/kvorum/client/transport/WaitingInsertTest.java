@@ -104,10 +104,10 @@ class WaitingInsertTest {
     void a_long_wait_is_neither_hedged_nor_held_against_its_node() {
         QueuedInsert insert = queue();
         Sent only = sent.get(0);
-        assertThat(List.of(only.millis("Queue"), only.millis("Waited"))).containsExactly(2_500L, 700L);
+        assertThat(List.of(only.millis("Queue"), only.millis("Waited"))).containsExactly(2_000L, 700L);
         assertThat(Long.parseLong(only.request().getParam("timeoutMs"))).isBetween(500L, 1_000L);
 
-        time.pass(2_400);
+        time.pass(1_900);
         only.grant();
 
         await(insert.result());
@@ -146,7 +146,7 @@ class WaitingInsertTest {
 
         Sent next = awaitSent(2);
         assertThat(next.request().getParam("first")).isEqualTo("true");
-        assertThat(List.of(next.millis("Queue"), next.millis("Waited"))).containsExactly(2_200L, 1_000L);
+        assertThat(List.of(next.millis("Queue"), next.millis("Waited"))).containsExactly(1_700L, 1_000L);
     }
 
     @Test
@@ -181,11 +181,15 @@ class WaitingInsertTest {
     }
 
     @Test
-    void a_client_that_does_not_retry_writes_does_not_ask_to_wait() {
+    void a_client_that_does_not_retry_writes_stays_to_hear_of_a_grant() {
         client = time.client(options.retryWrites(false));
+        QueuedInsert insert = queue();
 
-        queue();
+        insert.stopWaiting();
+        time.pass(1_900);
+        sent.get(0).grant();
 
-        assertThat(sent.get(0).request().getHeader("X-Kvorum-Queue-Ms")).isNull();
+        await(insert.result());
+        assertThat(sent).singleElement().matches(only -> only.millis("Queue") == 2_000);
     }
 }

@@ -1,7 +1,5 @@
 package io.kvorum.sim.cluster;
 
-import io.kvorum.failure.FailureCode;
-import io.kvorum.failure.KvorumException;
 import io.kvorum.peer.Wire;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.TransferCodec;
@@ -81,13 +79,6 @@ final class SimWire implements Wire {
         network.deliverCall(from, to, call, () -> {
             if (!node.isRunning()) {
                 deliverResponse(to, () -> reportUnreachable(response, new ConnectException("Connection refused")));
-                return;
-            }
-            if (network.lacksRoute(call.path())) {
-                deliverResponse(
-                        to,
-                        () -> response.tryFail(
-                                new KvorumException(FailureCode.NO_SUCH_ROUTE, "There is no " + call.path())));
                 return;
             }
             spy.onCallArrived(to, sent);

@@ -5,6 +5,9 @@ import io.kvorum.check.Violation;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.quorum.QuorumLevel;
+import io.kvorum.recipe.LockOptions;
+import io.kvorum.recipe.NamedPlan;
+import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.request.AnswerJson;
 import io.kvorum.request.Attempt;
 import io.kvorum.request.ETags;
@@ -25,16 +28,17 @@ import io.kvorum.sim.locks.LockHistory.Grant;
 import io.kvorum.sim.locks.LockHistory.Wait;
 import io.kvorum.testing.Requests;
 import io.kvorum.version.Expiry;
+import io.kvorum.version.Sibling;
 import io.kvorum.version.Value;
-import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
-/** One contender for a simulated lock, which takes the manual's steps for plain HTTP. It makes one acquisition at a time. */
+/** One contender for a simulated lock. It makes one acquisition at a time. */
 final class LockClient {
     static final String KEY = "lock:job";
 
@@ -49,10 +53,13 @@ final class LockClient {
 
     /** How a client acquires the lock. */
     enum Style {
+        /** Takes the steps that the Java client's plan chooses, so it reserves and confirms. */
+        RESERVES,
+        /** Waits with its whole lease, as the clients of 0.10.0 do. */
         QUEUES,
         /** Queues like curl, so that a node has to give its writes their ids. */
         QUEUES_WITHOUT_IDS,
-        /** Reads first and polls, as the clients of 0.9.0 and earlier do. */
+        /** Reads first and polls, as a loop of {@code tryLock} does. */
         POLLS
     }
 
@@ -68,6 +75,11 @@ final class LockClient {
 
     /** The latest acquisition. */
     private Acquisition current;
+
+    private int acquisitions;
+
+    /** How long the client stalls before its next confirmation. */
+    private long stallMillis;
 
     /** @param nodes yields the node for each attempt */
     LockClient(
@@ -88,9 +100,13 @@ final class LockClient {
         cluster.time().schedule(millis * MILLI, task);
     }
 
+    private Future<Void> sleep(long millis) {
+        return Future.future(due -> after(millis, due::complete));
+    }
+
     /** Yields the grant, or null if the wait has ended or the client has hung up. */
     Future<Grant> acquire(long maxWaitMillis) {
-        current = new Acquisition(maxWaitMillis);
+        current = reserves() ? new Planned(maxWaitMillis) : new Repeated(maxWaitMillis);
         current.ask();
         return current.result.future();
     }
@@ -104,16 +120,36 @@ final class LockClient {
         }
     }
 
+    /** Ends the present acquisition, but leaves its connection open, as a proxy may. */
+    void vanish() {
+        if (current != null && current.result.tryComplete(null)) {
+            history.ended(current.wait);
+        }
+    }
+
+    boolean reserves() {
+        return terms.style() == Style.RESERVES;
+    }
+
+    void stallBeforeConfirming(long millis) {
+        stallMillis = millis;
+    }
+
     Future<WriteAnswer> release(Grant grant) {
         history.released(grant);
-        RequestOptions condition = RequestOptions.NONE.with(RequestFields.IF_MATCH, new ETags(List.of(grant.etag())));
-        return write((node, attempt) -> send(
+        return write((node, attempt) ->
+                deliver(node, WriteRequest.delete(KEY, ifMatch(grant.etag()).and(attempt), deadline())));
+    }
+
+    private static RequestOptions ifMatch(String etag) {
+        return RequestOptions.NONE.with(RequestFields.IF_MATCH, new ETags(List.of(etag)));
+    }
+
+    private Future<WriteAnswer> deliver(SimNode node, WriteRequest request) {
+        return send(
                 node,
                 (response, reset) -> node.receive(
-                        new CoordinatorMessages.Write(WriteRequest.delete(KEY, condition.and(attempt), deadline())),
-                        SimSettings.TIMEOUT_MILLIS,
-                        response::handle,
-                        reset)));
+                        new CoordinatorMessages.Write(request), SimSettings.TIMEOUT_MILLIS, response::handle, reset));
     }
 
     /** Reads the key linearizably. */
@@ -181,8 +217,7 @@ final class LockClient {
                 return Future.failedFuture(failure);
             }
             cluster.coverage().count(write.isInDoubt() ? "lock write repeated in doubt" : "lock write refused");
-            return Future.<Void>future(due -> after(next == Next.RESEND ? 0 : RETRY_MILLIS, due::complete))
-                    .compose(due -> attempt(sender, write, number + 1));
+            return sleep(next == Next.RESEND ? 0 : RETRY_MILLIS).compose(due -> attempt(sender, write, number + 1));
         });
     }
 
@@ -198,10 +233,15 @@ final class LockClient {
         return known;
     }
 
-    private final class Acquisition {
+    private static boolean wasQueued(Throwable failure) {
+        return failure instanceof KvorumException refusal && refusal.facts().containsKey(QueuePlace.QUEUED);
+    }
+
+    private abstract class Acquisition {
+        final Value value = Value.text(name + "-" + ++acquisitions);
+        final Promise<Grant> result = Promise.promise();
         private final long sinceNanos = now();
         private final long endNanos;
-        private final Promise<Grant> result = Promise.promise();
 
         /** The latest request that asked to wait, and the promise that closes its connection. */
         private Wait wait;
@@ -213,46 +253,29 @@ final class LockClient {
             wait = new Wait(name, sinceNanos, sinceNanos, 0);
         }
 
-        void ask() {
+        /** Sends the next request, unless the acquisition has ended. */
+        abstract void ask();
+
+        long leftMillis() {
+            return Math.max(0, (endNanos - now()) / MILLI);
+        }
+
+        Future<WriteAnswer> insert(long queueMillis, long ttlMillis) {
+            return write((node, attempt) -> sendInsert(node, attempt, queueMillis, ttlMillis))
+                    .onFailure(failure -> {
+                        if (wasQueued(failure)) {
+                            cluster.coverage().count("wait ended at a held lock");
+                        }
+                    });
+        }
+
+        private Future<WriteAnswer> sendInsert(SimNode node, RequestOptions attempt, long queueMillis, long ttlMillis) {
+            Promise<WriteAnswer> heard = Promise.promise();
             if (result.future().isComplete()) {
-                return;
+                return heard.future();
             }
-            if (terms.style() != Style.POLLS) {
-                insert();
-                return;
-            }
-            read().onComplete(read -> {
-                if (read.succeeded()
-                        && !AnswerJson.isFound(read.result())
-                        && !result.future().isComplete()) {
-                    insert();
-                } else {
-                    askAgainIn(POLL_MILLIS);
-                }
-            });
-        }
-
-        private void askAgainIn(long millis) {
-            if (now() + MILLI >= endNanos) {
-                result.tryComplete(null);
-            } else {
-                after(millis, this::ask);
-            }
-        }
-
-        private void insert() {
-            long sentNanos = now();
-            write(this::sendInsert).onComplete(response -> answered(response, sentNanos));
-        }
-
-        private Future<WriteAnswer> sendInsert(SimNode node, RequestOptions attempt) {
-            if (result.future().isComplete()) {
-                return Promise.<WriteAnswer>promise().future();
-            }
-            long leftMillis = Math.max(1, (endNanos - now()) / MILLI);
-            long queueMillis = terms.style() == Style.POLLS ? 0 : Math.min(leftMillis, terms.leaseMillis() / 3);
             RequestOptions options = attempt.with(RequestFields.IF_NONE_MATCH, ETags.ANY)
-                    .with(RequestFields.TTL, Expiry.after(terms.leaseMillis() + terms.marginMillis()))
+                    .with(RequestFields.TTL, Expiry.after(ttlMillis))
                     .with(RequestFields.QUEUE, queueMillis)
                     .with(RequestFields.WAITED, (now() - sinceNanos) / MILLI);
             Wait own = new Wait(name, sinceNanos, now(), queueMillis);
@@ -264,42 +287,167 @@ final class LockClient {
             Future<WriteAnswer> call = send(
                     node,
                     (response, reset) ->
-                            node.receiveInsert(KEY, Value.text(name), options, open.future(), response::handle, reset));
-            // A client that has hung up hears nothing.
-            return Future.future(heard -> call.onComplete(response -> {
-                if (open.tryComplete()) {
-                    history.ended(own);
-                    heard.handle(response);
+                            node.receiveInsert(KEY, value, options, open.future(), response::handle, reset));
+            call.onComplete(response -> {
+                history.ended(own);
+                if (response.succeeded()) {
+                    history.served(own);
+                    history.taken(ttlMillis);
                 }
-            }));
+                // A client that has hung up or vanished hears nothing.
+                if (!result.future().isComplete()) {
+                    heard.handle(response);
+                } else if (response.succeeded()) {
+                    cluster.coverage().count("key granted to a vanished waiter");
+                }
+            });
+            return heard.future();
         }
 
-        private void answered(AsyncResult<WriteAnswer> response, long sentNanos) {
+        /** Returns null if the lease was over when its write was acknowledged. */
+        Grant grantOrNull(WriteAnswer written, long sentNanos) {
             long leaseEndNanos = sentNanos + terms.leaseMillis() * MILLI;
-            if (response.failed()) {
-                boolean wasQueued = response.cause() instanceof KvorumException refusal
-                        && refusal.facts().containsKey(QueuePlace.QUEUED);
-                if (wasQueued) {
-                    cluster.coverage().count("wait ended at a held lock");
-                }
-                askAgainIn(wasQueued ? 0 : POLL_MILLIS);
-                return;
-            }
-            WriteAnswer written = response.result();
             String etag = AnswerJson.etagOrNull(written.versioned());
-            if (now() >= leaseEndNanos || etag == null) {
-                askAgainIn(POLL_MILLIS);
-                return;
-            }
-            Grant grant = new Grant(name, written.timestamp().packed(), etag, leaseEndNanos, written.queued());
+            return now() >= leaseEndNanos || etag == null
+                    ? null
+                    : new Grant(name, written.timestamp().packed(), etag, leaseEndNanos, written.queued());
+        }
+
+        void hold(Grant grant) {
             cluster.log(grant::toString);
             cluster.coverage()
                     .count(
                             terms.style() == Style.POLLS
                                     ? "lock taken by a poller"
                                     : grant.wasQueued() ? "lock granted after a wait" : "lock found free");
-            history.granted(grant, terms.style() == Style.POLLS ? null : wait);
-            result.tryComplete(grant);
+            history.granted(grant);
+            result.complete(grant);
         }
+    }
+
+    /** Repeats one insert with the whole lease. */
+    private final class Repeated extends Acquisition {
+        Repeated(long maxWaitMillis) {
+            super(maxWaitMillis);
+        }
+
+        @Override
+        void ask() {
+            if (terms.style() != Style.POLLS) {
+                claim(Math.min(Math.max(1, leftMillis()), terms.leaseMillis() / 3));
+            } else if (!result.future().isComplete()) {
+                read().onComplete(read -> {
+                    if (read.succeeded() && !AnswerJson.isFound(read.result())) {
+                        claim(0);
+                    } else {
+                        askAgainIn(POLL_MILLIS);
+                    }
+                });
+            }
+        }
+
+        private void claim(long queueMillis) {
+            long sentNanos = now();
+            insert(queueMillis, terms.leaseMillis() + terms.marginMillis()).onComplete(response -> {
+                Grant grant = response.succeeded() ? grantOrNull(response.result(), sentNanos) : null;
+                if (grant != null) {
+                    hold(grant);
+                } else {
+                    askAgainIn(wasQueued(response.cause()) ? 0 : POLL_MILLIS);
+                }
+            });
+        }
+
+        private void askAgainIn(long millis) {
+            if (leftMillis() == 0) {
+                result.tryComplete(null);
+            } else {
+                after(millis, this::ask);
+            }
+        }
+    }
+
+    /** Takes the steps of the Java client's plan. Steps and answers have the names of {@code lock-cases.json}. */
+    private final class Planned extends Acquisition {
+        private final NamedPlan plan = new NamedPlan(
+                LockOptions.DEFAULT
+                        .lease(Duration.ofMillis(terms.leaseMillis()))
+                        .margin(Duration.ofMillis(terms.marginMillis())),
+                true);
+
+        /** The ETag of this acquisition's value, and the grant once the lease has begun. */
+        private String etag;
+
+        private Grant grant;
+
+        Planned(long maxWaitMillis) {
+            super(maxWaitMillis);
+        }
+
+        @Override
+        void ask() {
+            if (result.future().isComplete()) {
+                return;
+            }
+            NamedPlan.Step step = plan.next(leftMillis(), "free", false);
+            switch (step.action()) {
+                case "hold" -> hold(grant);
+                case "give_up" -> result.complete(null);
+                default ->
+                    take(step).otherwise(LockClient::answerTo).onSuccess(answer -> {
+                        plan.record(answer);
+                        ask();
+                    });
+            }
+        }
+
+        private Future<String> take(NamedPlan.Step step) {
+            return switch (step.action()) {
+                case "insert", "claim" -> beginLease(() -> insert(step.waitMillis(), step.ttlMillis()));
+                case "reserve" ->
+                    insert(step.waitMillis(), step.ttlMillis()).map(reserved -> {
+                        etag = AnswerJson.etagOrNull(reserved.versioned());
+                        return etag == null ? "expired" : "granted";
+                    });
+                case "confirm" -> confirm(step.ttlMillis());
+                case "read" -> read().map(this::found);
+                default -> sleep(Math.min(RETRY_MILLIS, leftMillis())).map("rested");
+            };
+        }
+
+        private String found(ReadAnswer read) {
+            Sibling stored = AnswerJson.onlyValue(read.versioned());
+            if (stored == null) {
+                return "free";
+            }
+            etag = AnswerJson.etagOrNull(read.versioned());
+            return value.equals(stored.value()) ? "ours" : "held";
+        }
+
+        private Future<String> beginLease(Supplier<Future<WriteAnswer>> write) {
+            long sentNanos = now();
+            return write.get().map(written -> {
+                grant = grantOrNull(written, sentNanos);
+                return grant == null ? "failed" : "granted";
+            });
+        }
+
+        private Future<String> confirm(long ttlMillis) {
+            RequestOptions options = ifMatch(etag).with(RequestFields.TTL, Expiry.after(ttlMillis));
+            Future<Void> stall = sleep(stallMillis);
+            stallMillis = 0;
+            return stall.compose(woken -> beginLease(() -> write((node, attempt) ->
+                                    deliver(node, WriteRequest.put(KEY, value, options.and(attempt), deadline())))
+                            .onSuccess(written -> history.taken(ttlMillis))))
+                    .andThen(answer -> cluster.coverage()
+                            .count(answer.succeeded() ? "reservation confirmed" : "reservation lost"));
+        }
+    }
+
+    private static String answerTo(Throwable failure) {
+        if (!ReplicaFailures.is(failure, FailureCode.PRECONDITION_FAILED)) {
+            return "failed";
+        }
+        return wasQueued(failure) ? "queued" : "refused";
     }
 }

@@ -17,9 +17,6 @@ final class LockHistory {
     /** More than a forwarded round takes on a healthy cluster. */
     static final long ROUND_NANOS = 25 * MILLI;
 
-    /** The pause for clients outside the queue. */
-    static final long PAUSE_NANOS = 270 * MILLI;
-
     private final SimCluster cluster;
     private final boolean isHealthy;
     private final List<Wait> waits = new ArrayList<>();
@@ -30,6 +27,9 @@ final class LockHistory {
     /** When the latest holder let go, or will lose its lease. */
     private long heldUntilNanos;
 
+    /** When the key was released, or will expire. A reservation or a vanished waiter takes it without a holder. */
+    private long takenUntilNanos;
+
     /**
      * One request of a waiter.
      *
@@ -37,8 +37,8 @@ final class LockHistory {
      * @param queueMillis how long it may wait
      */
     record Wait(String client, long sinceNanos, long sentNanos, long queueMillis) {
-        long untilNanos(long maxMillis) {
-            return sentNanos + Math.min(queueMillis, maxMillis) * MILLI;
+        long untilNanos() {
+            return sentNanos + Math.min(queueMillis, QueuePlace.LONGEST_WAIT_MILLIS) * MILLI;
         }
     }
 
@@ -58,16 +58,28 @@ final class LockHistory {
     }
 
     void ended(Wait wait) {
-        long idleNanos = now() - Math.max(heldUntilNanos, wait.sentNanos());
-        if (waits.remove(wait) && isHealthy && idleNanos > PAUSE_NANOS + 2 * ROUND_NANOS) {
-            report(
-                    Promise.LOCK_IS_HANDED_OVER,
-                    wait + " has waited for " + idleNanos / MILLI + " ms while nobody held the lock");
+        long idleNanos = now() - Math.max(takenUntilNanos, wait.sentNanos());
+        if (waits.remove(wait) && isHealthy && idleNanos > 2 * ROUND_NANOS) {
+            report(Promise.LOCK_IS_HANDED_OVER, wait + " has waited for " + idleNanos / MILLI + " ms at a free key");
         }
     }
 
-    /** @param wait null if the client has not queued */
-    void granted(Grant grant, Wait wait) {
+    /** A write has taken the key, whether or not its client hears of that. */
+    void taken(long ttlMillis) {
+        takenUntilNanos = now() + ttlMillis * MILLI;
+    }
+
+    /** An insert has got the key. One that may not wait, or whose time is over, makes its attempt out of turn. */
+    void served(Wait wait) {
+        if (isHealthy && now() < wait.untilNanos()) {
+            waits.stream()
+                    .filter(other -> isInQueue(other) && other.sinceNanos() + ROUND_NANOS < wait.sinceNanos())
+                    .findFirst()
+                    .ifPresent(passed -> report(Promise.WAITERS_KEEP_ORDER, wait + " has passed " + passed));
+        }
+    }
+
+    void granted(Grant grant) {
         if (latest != null && !cluster.lostVotes().mayHaveLostWrites()) {
             if (now() < heldUntilNanos) {
                 report(Promise.ONE_HOLDER, grant + " came while " + latest + " was held");
@@ -75,24 +87,18 @@ final class LockHistory {
                 report(Promise.TOKENS_GROW, grant + " came after " + latest);
             }
         }
-        // A waiter whose time is over may take a lock that is left free for a pause.
-        if (isHealthy && wait != null && now() < wait.untilNanos(QueuePlace.LONGEST_WAIT_MILLIS)) {
-            waits.stream()
-                    .filter(other -> isInQueue(other) && other.sinceNanos() + ROUND_NANOS < wait.sinceNanos())
-                    .findFirst()
-                    .ifPresent(passed -> report(Promise.WAITERS_KEEP_ORDER, wait + " has passed " + passed));
-        }
         latest = grant;
         heldUntilNanos = grant.leaseEndNanos();
     }
 
     private boolean isInQueue(Wait wait) {
-        return wait.sentNanos() + ROUND_NANOS < now() && now() < wait.untilNanos(QueuePlace.USUAL_WAIT_MILLIS);
+        return wait.sentNanos() + ROUND_NANOS < now() && now() < wait.untilNanos();
     }
 
     void released(Grant grant) {
         if (grant.equals(latest)) {
             heldUntilNanos = Math.min(heldUntilNanos, now());
+            takenUntilNanos = now();
         }
     }
 

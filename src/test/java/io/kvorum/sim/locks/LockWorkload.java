@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Contenders for one lock, who queue, poll, give up and hang up. {@link LockHistory} checks what they see. */
+/** Contenders for one lock, who queue, poll, stall, give up, hang up and vanish. {@link LockHistory} checks what they see. */
 public final class LockWorkload {
     private static final long MILLI = 1_000_000;
     private static final int MAX_CLIENTS = 7;
@@ -21,11 +21,18 @@ public final class LockWorkload {
 
     private static final long MARGIN_MILLIS = 500;
     private static final List<Long> MAX_WAITS_MILLIS = List.of(30L, 400L, 10_000L, 10_000L, 10_000L);
+    private static final List<Style> QUEUEING =
+            List.of(Style.RESERVES, Style.RESERVES, Style.RESERVES, Style.QUEUES, Style.QUEUES_WITHOUT_IDS);
+
+    /** Some stalls end just before a reservation of three seconds does, and some after it. */
+    private static final long SHORTEST_STALL_MILLIS = 2_700;
+
     private static final long MAX_HANG_UP_GAP_MILLIS = 1_500;
 
     private final SimCluster cluster;
     private final Random random;
     private final boolean isHealthy;
+    private final boolean hasClockSkew;
     private final List<LockClient> clients = new ArrayList<>();
     private final LockHistory history;
 
@@ -39,12 +46,13 @@ public final class LockWorkload {
         this.cluster = cluster;
         this.random = random;
         this.isHealthy = isHealthy;
+        this.hasClockSkew = hasClockSkew;
         this.history = new LockHistory(cluster, isHealthy);
         long marginMillis = MARGIN_MILLIS + (hasClockSkew ? 2 * SimSettings.MAX_SKEW_MILLIS : 0);
         int count = 2 + random.nextInt(MAX_CLIENTS - 1);
         boolean hasPoller = random.nextBoolean();
         for (int i = 0; i < count; i++) {
-            Style queueing = random.nextInt(4) == 0 ? Style.QUEUES_WITHOUT_IDS : Style.QUEUES;
+            Style queueing = QUEUEING.get(random.nextInt(QUEUEING.size()));
             long leaseMillis = random.nextInt(3) == 0 ? LONG_LEASE_MILLIS : SHORT_LEASE_MILLIS;
             Terms terms = new Terms(hasPoller && i == 2 ? Style.POLLS : queueing, leaseMillis, marginMillis);
             clients.add(new LockClient(cluster, history, "contender" + i, terms, this::anyNode, random));
@@ -75,6 +83,8 @@ public final class LockWorkload {
     private void contendSoon(LockClient client) {
         after(random.nextBoolean() ? 0 : random.nextLong(300), () -> {
             if (!isStopped) {
+                client.stallBeforeConfirming(
+                        random.nextInt(10) == 0 ? SHORTEST_STALL_MILLIS + random.nextLong(1_000) : 0);
                 client.acquire(MAX_WAITS_MILLIS.get(random.nextInt(MAX_WAITS_MILLIS.size())))
                         .onSuccess(grant -> hold(client, grant));
             }
@@ -92,6 +102,9 @@ public final class LockWorkload {
         if (cluster.moves() != null && cluster.moves().newest().layout().isMoving()) {
             cluster.coverage().count("lock granted during a move");
         }
+        if (hasClockSkew && client.reserves()) {
+            cluster.coverage().count("reserving client served under skew");
+        }
         after(millis, () -> client.release(grantOrNull).onComplete(released -> contendSoon(client)));
     }
 
@@ -99,7 +112,13 @@ public final class LockWorkload {
     private void hangUpSoon() {
         after(random.nextLong(MAX_HANG_UP_GAP_MILLIS), () -> {
             if (!isHealthy || cluster.time().nowNanos() + LockHistory.ROUND_NANOS < holdEndNanos) {
-                clients.get(random.nextInt(clients.size())).hangUp();
+                LockClient client = clients.get(random.nextInt(clients.size()));
+                // A waiter that vanishes with a whole lease would idle most of the run.
+                if (client.reserves() && random.nextInt(3) == 0) {
+                    client.vanish();
+                } else {
+                    client.hangUp();
+                }
             }
             if (!isStopped) {
                 hangUpSoon();

@@ -4,8 +4,6 @@ import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.CoordinatorMessages;
-import io.kvorum.protocol.PeerCalls;
-import io.kvorum.request.AnswerJson;
 import io.kvorum.request.ETags;
 import io.kvorum.request.QueuePlace;
 import io.kvorum.request.RequestFields;
@@ -41,7 +39,7 @@ class QueueSchedulesTest {
     private static final long LEASE_MILLIS = 20_000;
     private static final long PATIENT = 60_000;
     private static final long STEP_MILLIS = 30;
-    private static final long PAUSE_MILLIS = LockHistory.PAUSE_NANOS / MILLI;
+    private static final long RESERVATION_MILLIS = 3_000;
     private static final int NODES = 4;
 
     private final SimCluster cluster = new SimCluster(
@@ -271,14 +269,13 @@ class QueueSchedulesTest {
             case "drained" -> home.process().drain();
             default -> home.stop();
         }
-        // A node that is no replica stays with a home that still responds, until that request's wait ends. The old home
-        // then reads the key, which costs the new queue one pause.
+        // A node that is no replica stays with a home that still responds, until that request's wait ends.
         boolean responds = loss.equals("drained");
         await(() -> waitingAt(1) == waiters.size(), responds ? 2_500 : 1_000);
 
         for (int i = 0; i < waiters.size(); i++) {
             holder.release(held);
-            held = granted(acquisitions.get(i), 2 * STEP_MILLIS + (responds && i == 0 ? PAUSE_MILLIS : 0));
+            held = granted(acquisitions.get(i), 2 * STEP_MILLIS);
             holder = waiters.get(i);
         }
     }
@@ -300,13 +297,13 @@ class QueueSchedulesTest {
 
         holder.release(held);
 
-        // The other queue's read looks like an outsider's.
-        granted(next, PAUSE_MILLIS + STEP_MILLIS);
+        granted(next, STEP_MILLIS);
     }
 
     @Test
-    void a_busy_queue_never_pauses_while_nobody_else_asks_for_the_key() {
+    void a_busy_queue_never_pauses_for_a_client_that_polls() {
         List<List<Long>> waits = List.of(loop(client(0), 20), loop(client(1), 20), loop(client(3), 20));
+        loop(client(() -> nodes.get(2), Style.POLLS, LEASE_MILLIS), 0);
         advance(1_000);
         waits.forEach(List::clear);
 
@@ -316,96 +313,56 @@ class QueueSchedulesTest {
                 .allSatisfy(own -> assertThat(own).hasSizeGreaterThan(40).allMatch(millis -> millis < 100));
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {20, 700})
-    void a_client_that_polls_and_a_busy_queue_both_get_the_lock(long holdMillis) {
-        List<List<Long>> queued = List.of(loop(client(0), holdMillis), loop(client(1), holdMillis));
-        advance(500);
-        List<Long> polled = loop(client(() -> nodes.get(3), Style.POLLS, LEASE_MILLIS), holdMillis);
-        List<Long> polledToo = loop(client(() -> nodes.get(2), Style.POLLS, LEASE_MILLIS), holdMillis);
-
-        advance(8_000);
-
-        assertThat(polled.size() + polledToo.size()).isGreaterThan(4);
-        assertThat(queued).allSatisfy(own -> assertThat(own)
-                .hasSizeGreaterThan(2)
-                .allMatch(millis -> millis < 4 * holdMillis + 2 * PAUSE_MILLIS));
+    private LockClient reserving(int node) {
+        return client(() -> nodes.get(node), Style.RESERVES, LEASE_MILLIS);
     }
 
     @Test
-    void a_monitor_that_only_reads_costs_the_queue_one_pause_in_two_seconds() {
-        List<Long> waits = loop(client(0), 20);
-        loop(client(1), 20);
-        LockClient monitor = client(2);
-
-        for (int i = 0; i < 45; i++) {
-            monitor.read();
-            advance(100);
-        }
-
-        assertThat(waits).filteredOn(millis -> millis >= PAUSE_MILLIS).hasSize(2);
-    }
-
-    /** Begins a pause at this moment of the waiter's first request, and returns the waiter's acquisition. */
-    private Future<Grant> pauseAfter(long millis) {
+    void waiters_that_vanish_together_cost_the_next_one_reservation() {
         LockClient holder = client(0);
         Grant held = granted(holder.acquire(0), STEP_MILLIS);
-        Future<Grant> first = waits(client(1));
-        LockClient outsider = client(2);
-        outsider.read();
-        advance(millis - STEP_MILLIS);
-        assertSucceeded(awaited(holder.release(held)));
-        assertThat(AnswerJson.isFound(assertSucceeded(awaited(outsider.read()))))
-                .isFalse();
-        return first;
+        List<LockClient> gone = List.of(reserving(0), reserving(1), reserving(3));
+        gone.forEach(this::waits);
+        Future<Grant> next = waits(reserving(2));
+        advance(500);
+        gone.forEach(LockClient::vanish);
+
+        holder.release(held);
+
+        granted(next, RESERVATION_MILLIS + 4 * STEP_MILLIS);
+        assertThat(cluster.coverage().times("key granted to a vanished waiter")).isOne();
     }
 
     @Test
-    void a_wait_that_ends_during_a_pause_gets_the_free_lock() {
-        Future<Grant> first = pauseAfter(500);
+    void a_waiter_that_stalls_beyond_its_reservation_gets_the_lock_after_the_next_holder() {
+        LockClient holder = client(0);
+        Grant held = granted(holder.acquire(0), STEP_MILLIS);
+        LockClient slow = reserving(1);
+        LockClient next = reserving(2);
+        slow.stallBeforeConfirming(RESERVATION_MILLIS + 500);
+        Future<Grant> stalled = waits(slow);
+        Future<Grant> passing = waits(next);
+        advance(500);
 
-        granted(client(3).acquire(50), 50 + STEP_MILLIS);
+        holder.release(held);
+        Grant passed = granted(passing, RESERVATION_MILLIS + 4 * STEP_MILLIS);
+        advance(1_000);
+        assertThat(stalled.isComplete()).isFalse();
+        next.release(passed);
 
-        assertThat(first.isComplete()).isFalse();
+        assertThat(granted(stalled, STEP_MILLIS).token()).isGreaterThan(passed.token());
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void no_wait_ends_before_its_time(int node) {
-        pauseAfter(500);
+        granted(client(0).acquire(0), STEP_MILLIS);
 
         Future<Grant> shortWait = client(node).acquire(50);
         advance(50);
 
         assertThat(shortWait.isComplete()).isFalse();
-    }
-
-    @Test
-    void a_waiter_with_time_left_does_not_cut_a_pause_short() {
-        Future<Grant> first = pauseAfter(1_900);
-
-        advance(PAUSE_MILLIS - STEP_MILLIS);
-
-        assertThat(first.isComplete()).isFalse();
-        granted(first, 2 * STEP_MILLIS);
-    }
-
-    @Test
-    void a_home_without_queues_refuses_at_once_and_stays_in_good_standing() {
-        cluster.network()
-                .setLackedRoutes(
-                        PeerCalls.QUEUE.route().path(),
-                        PeerCalls.HAS_QUEUE.route().path());
-        LockClient holder = client(0);
-        Grant held = granted(holder.acquire(0), STEP_MILLIS);
-        Future<Grant> waiter = waits(client(1));
-        advance(1_000);
-        assertThat(List.of(waitingAt(0), waitingAt(1))).containsOnly(0);
         assertThat(cluster.coverage().times("wait ended at a held lock")).isZero();
-
-        holder.release(held);
-
-        assertThat(granted(waiter, 300).wasQueued()).isFalse();
     }
 
     /** Leaves these nodes just within the reserve, which only deletes may use. */
@@ -445,7 +402,7 @@ class QueueSchedulesTest {
         Grant held = granted(holder.acquire(0), STEP_MILLIS);
         waits(client(0));
         fillDisks(nodes.subList(1, NODES));
-        advance(QueuePlace.USUAL_WAIT_MILLIS);
+        advance(QueuePlace.LONGEST_WAIT_MILLIS);
 
         assertSucceeded(awaited(holder.release(held)));
     }

@@ -4,7 +4,6 @@ import io.kvorum.peer.Wire;
 import io.kvorum.testing.Coverage;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
@@ -27,7 +26,6 @@ public final class SimNetwork {
     private long oneWayNanos;
 
     private boolean hasSidecars;
-    private Set<String> lackedRoutes = Set.of();
     private Interceptor interceptor = (from, call, send) -> false;
     private UnaryOperator<Wire.Call> rewrite = UnaryOperator.identity();
 
@@ -81,15 +79,6 @@ public final class SimNetwork {
     /** Sends a response, which the link may delay or drop. */
     public void deliver(String from, String to, Runnable onArrival) {
         send(link(from, to), onArrival);
-    }
-
-    /** Makes all nodes answer these calls as an older build does, which lacks their routes. */
-    public void setLackedRoutes(String... paths) {
-        lackedRoutes = Set.of(paths);
-    }
-
-    public boolean lacksRoute(String path) {
-        return lackedRoutes.contains(path);
     }
 
     /** Makes all later calls arrive as the function changes them. */

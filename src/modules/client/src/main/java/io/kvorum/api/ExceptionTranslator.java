@@ -21,6 +21,9 @@ final class ExceptionTranslator {
         if (failure instanceof io.kvorum.recipe.LockHeldException) {
             return new LockHeldException(failure.getMessage());
         }
+        if (failure instanceof io.kvorum.recipe.KvLockLostException) {
+            return new LockLostException(failure.getMessage());
+        }
         if (failure instanceof io.kvorum.recipe.KvInProgressException) {
             return new InProgressException(failure.getMessage());
         }

@@ -40,19 +40,21 @@ public interface FencedLock extends AutoCloseable {
 
     /**
      * Like {@link #close()}, but ignores {@link LockOptions#atLeast}. Use it after a failed job, so that another
-     * process can retry immediately.
+     * process can retry immediately. It reports no loss, which would hide the job's own exception.
      */
     void closeNow();
 
     /**
-     * Releases the lock without blocking. The stage fails if no node confirmed it; the lock then becomes free once its
-     * lease and margin have expired.
+     * Releases the lock without blocking. The stage fails if {@link #close()} would throw, or if no node confirmed the
+     * release.
      */
     CompletionStage<Void> closeAsync();
 
     /**
-     * Releases the lock and waits for the release. A failure is only logged, because the protected work is already
-     * done. This never releases a later holder's lock, so it is safe to call twice or after the lock was lost.
+     * Releases the lock and waits for the release. If no node confirms it, that is only logged, and the client retries
+     * in the background until it is closed. This never releases a later holder's lock, so it is safe to call twice.
+     *
+     * @throws LockLostException if this is the first close, and the lock was lost before it
      */
     @Override
     void close();

@@ -4,7 +4,8 @@ import java.util.Optional;
 
 /**
  * The failure of a request. After an {@link UnknownOutcomeException}, a write may have been applied. After a
- * {@link ResultNotStoredException}, the function has run. After any other subclass, nothing was applied.
+ * {@link ResultNotStoredException}, the function has run, and after a {@link LockLostException}, the work under the
+ * lock. After any other subclass, nothing was applied.
  */
 public abstract class KvorumException extends RuntimeException {
     private static final long serialVersionUID = 1L;

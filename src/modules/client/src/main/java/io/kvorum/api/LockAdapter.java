@@ -1,6 +1,7 @@
 package io.kvorum.api;
 
 import io.kvorum.recipe.KvLock;
+import io.kvorum.recipe.KvLockLostException;
 import io.kvorum.runtime.Unlockable;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -17,6 +18,9 @@ final class LockAdapter implements FencedLock, Unlockable {
     private final Runnable atClientClose;
     private Release released;
 
+    /** Why the lock is no longer held. A lease can run out before its timer tells of that. */
+    private volatile String lossReason = "The lease was not renewed in time";
+
     LockAdapter(String name, KvLock lock, CallRunner caller) {
         this.name = name;
         this.lock = lock;
@@ -28,6 +32,7 @@ final class LockAdapter implements FencedLock, Unlockable {
 
     private void lose(String reason) {
         if (caller.forget(atClientClose)) {
+            lossReason = reason;
             caller.callBack(() -> lost.complete(reason));
         }
     }
@@ -54,12 +59,12 @@ final class LockAdapter implements FencedLock, Unlockable {
 
     @Override
     public CompletionStage<Void> closeAsync() {
-        return release(lock::unlock).stage();
+        return release(this::unlock).stage();
     }
 
     @Override
     public void closeNow() {
-        release(lock::unlockNow).await();
+        release(() -> caller.release("unlock", name, lock::unlockNow)).await();
     }
 
     /** Releases a lock that the application never got. */
@@ -70,17 +75,27 @@ final class LockAdapter implements FencedLock, Unlockable {
     }
 
     /** Only the first release counts, so that a close after {@link #closeNow} changes nothing. */
-    private synchronized Release release(Supplier<Future<Void>> unlock) {
+    private synchronized Release release(Supplier<Release> first) {
         if (released == null) {
             caller.forget(atClientClose);
-            released = caller.release("unlock", name, unlock);
+            released = first.get();
         }
         return released;
     }
 
+    /** A closed client sends no release, and an interrupted thread waits for none. Both must still report a loss that is known. */
+    private Release unlock() {
+        boolean wasHeld = isHeld();
+        Release release = caller.release("unlock", name, lock::unlock);
+        if (!wasHeld) {
+            release.follows(new LockLostException(new KvLockLostException(name, lossReason).getMessage()));
+        }
+        return release;
+    }
+
     @Override
     public void close() {
-        release(lock::unlock).await();
+        release(this::unlock).await();
     }
 
     @Override

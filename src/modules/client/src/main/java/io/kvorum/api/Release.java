@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -29,6 +30,12 @@ final class Release {
     /** Null until the release has been reported. */
     private volatile AsyncResult<Void> outcome;
 
+    /** A loss of the lock that was known before the release; null if there was none. */
+    private volatile LockLostException knownLoss;
+
+    /** Whether a caller has asked for the outcome. Only the first hears of a loss. */
+    private final AtomicBoolean wasAsked = new AtomicBoolean();
+
     /** @param report tells the {@link CallListener} of the answer, and returns the outcome for the application */
     Release(
             String name,
@@ -41,26 +48,45 @@ final class Release {
         this.stages = stages;
     }
 
+    void follows(LockLostException loss) {
+        knownLoss = loss;
+    }
+
     /** Returns the outcome as a stage like that of any other call. */
     CompletionStage<Void> stage() {
         CompletableFuture<Void> stage = new CompletableFuture<>();
         Executor executor = outcome == null ? stages.get() : Runnable::run;
-        ThreadBridge.complete(stage, answer, executor, this::reportOnce, done -> {});
+        boolean isFirst = !wasAsked.getAndSet(true);
+        ThreadBridge.complete(stage, answer, executor, answered -> withLoss(reportOnce(answered), isFirst), done -> {});
         return stage;
     }
 
-    /** Waits for the release. A failure is only logged. */
+    /** Waits for the release. The first caller is thrown a loss of the lock, and any other failure is only logged. */
     void await() {
+        boolean isFirst = !wasAsked.getAndSet(true);
         CountDownLatch answered = new CountDownLatch(1);
         Future<Void> result = Future.fromCompletionStage(answer).onComplete(any -> answered.countDown());
+        AsyncResult<Void> known = Future.succeededFuture();
         try {
             answered.await();
-            reportOnce(result);
+            known = reportOnce(result);
         } catch (InterruptedException e) {
             // The release goes on, and closing the client waits for it.
             Thread.currentThread().interrupt();
         }
         logFailure();
+        if (withLoss(known, isFirst).cause() instanceof LockLostException loss) {
+            throw loss;
+        }
+    }
+
+    /** A loss matters more than any other failure of the release. */
+    private AsyncResult<Void> withLoss(AsyncResult<Void> reported, boolean isFirst) {
+        LockLostException loss = reported.cause() instanceof LockLostException found ? found : knownLoss;
+        if (loss == null) {
+            return reported;
+        }
+        return isFirst ? Future.failedFuture(loss) : Future.succeededFuture();
     }
 
     private synchronized AsyncResult<Void> reportOnce(AsyncResult<Void> answered) {

@@ -56,6 +56,29 @@ class LocksIT extends OneNode {
             assertThat(lock.extend(HOUR, Duration.ZERO)).isFalse();
             assertThat(TestNode.result(told)).endsWith("no longer exists.");
             assertThat(lock.isHeld()).isFalse();
+            assertThatThrownBy(lock::close)
+                    .isInstanceOf(LockLostException.class)
+                    .hasMessageEndingWith("no longer exists");
+        }
+    }
+
+    @Test
+    void only_the_first_close_reports_a_loss_that_nobody_has_noticed() {
+        FencedLock blocking = kv.lock("unnoticed");
+        kv.delete("lock:unnoticed");
+        FencedLock staged = kv.lock("unnoticed");
+        kv.delete("lock:unnoticed");
+        FencedLock failed = kv.lock("unnoticed");
+        kv.delete("lock:unnoticed");
+
+        assertThatThrownBy(blocking::close)
+                .isInstanceOfSatisfying(
+                        LockLostException.class, loss -> assertThat(loss.code()).isEqualTo("lock_lost"));
+        assertThatThrownBy(staged.closeAsync().toCompletableFuture()::join).hasCauseInstanceOf(LockLostException.class);
+        failed.closeNow();
+        for (FencedLock lock : List.of(blocking, staged, failed)) {
+            lock.close();
+            assertThat(lock.closeAsync()).isCompleted();
         }
     }
 
@@ -67,7 +90,7 @@ class LocksIT extends OneNode {
         }
         assertThat(lock.isHeld()).isFalse();
         assertThat(TestNode.result(lock.lost())).contains("closed");
-        lock.close();
+        assertThatThrownBy(lock::close).isInstanceOf(LockLostException.class).hasMessageEndingWith("was closed");
         assertThat(kv.tryLock("open")).isEmpty();
     }
 

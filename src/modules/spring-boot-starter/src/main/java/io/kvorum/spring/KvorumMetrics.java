@@ -3,6 +3,7 @@ package io.kvorum.spring;
 import io.kvorum.api.ConditionFailedException;
 import io.kvorum.api.KvorumBuilder;
 import io.kvorum.api.LockHeldException;
+import io.kvorum.api.LockLostException;
 import io.kvorum.api.RejectedException;
 import io.kvorum.api.UnavailableException;
 import io.kvorum.api.UnknownOutcomeException;
@@ -20,6 +21,7 @@ final class KvorumMetrics implements KvorumBuilderCustomizer, MeterBinder, Order
     private static final Map<Class<?>, String> OUTCOMES = Map.of(
             ConditionFailedException.class, "condition_failed",
             LockHeldException.class, "lock_held",
+            LockLostException.class, "lock_lost",
             RejectedException.class, "rejected",
             UnavailableException.class, "unavailable",
             UnknownOutcomeException.class, "unknown");

@@ -3,6 +3,7 @@ package io.kvorum.spring.shedlock;
 import io.kvorum.api.FencedLock;
 import io.kvorum.api.Kvorum;
 import io.kvorum.api.KvorumException;
+import io.kvorum.api.LockLostException;
 import io.kvorum.api.LockOptions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -126,6 +127,9 @@ public final class KvorumLockProvider implements ExtensibleLockProvider, Disposa
         protected void doUnlock() {
             try {
                 lock.close();
+            } catch (LockLostException e) {
+                // ShedLock lets a job outlast its lock, and expects no exception then.
+                LOG.warn("{}", e.getMessage());
             } finally {
                 forget(lock);
             }
