@@ -160,6 +160,10 @@ class TransferSchedulesTest {
         script.requestOrFail(1, new CoordinatorMessages.Leave("node4", false));
         script.await("the comparison with a member", () -> transferred() > copied);
         script.release();
+        // The offer takes effect only after a disk write, which the comparison must outlast.
+        script.hold("3>[12] transfer");
+        script.advance(300);
+        script.release();
 
         script.await("the end of the transfer", () -> !script.node(3).process().isReceiving());
 
