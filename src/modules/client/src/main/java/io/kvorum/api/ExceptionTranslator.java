@@ -44,7 +44,7 @@ final class ExceptionTranslator {
             return new UnknownOutcomeException(code, message, requestId, failure.getCause());
         }
         if (failure instanceof io.kvorum.client.ConditionFailedException refusal) {
-            return new ConditionFailedException(code, message, requestId, refusal.expires());
+            return new ConditionFailedException(code, message, requestId, refusal.value(), refusal.expires());
         }
         return failure.retryable()
                 ? new UnavailableException(code, message, requestId, failure.getCause())

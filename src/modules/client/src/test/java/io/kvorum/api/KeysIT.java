@@ -186,9 +186,10 @@ class KeysIT extends OneNode {
         assertThat(kv.add("calls", 2, twoAnHour)).isEqualTo(2);
         Optional<Instant> end = kv.getEntry("calls").orElseThrow().expires();
         assertThatThrownBy(() -> kv.add("calls", 1, twoAnHour))
-                .isInstanceOfSatisfying(
-                        ConditionFailedException.class,
-                        refusal -> assertThat(refusal.expires()).isPresent().isEqualTo(end));
+                .isInstanceOfSatisfying(ConditionFailedException.class, refusal -> {
+                    assertThat(refusal.value()).hasValue(2);
+                    assertThat(refusal.expires()).isPresent().isEqualTo(end);
+                });
         assertThat(kv.add("calls", -1)).isEqualTo(1);
         assertThat(kv.get("calls", Long.class)).contains(1L);
 
