@@ -316,7 +316,7 @@ public final class KvConnection implements AutoCloseable {
     }
 
     Future<KvMirror> startMirror(WatchOptions options) {
-        return mirrorOf(client.watch(KvMirror.watchOf(limited(options)))).ready();
+        return mirrorOf(client.watchOfMirror(limited(options))).ready();
     }
 
     Future<KvMirror> startOptionalMirror(WatchOptions options) {

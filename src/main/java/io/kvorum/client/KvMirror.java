@@ -3,6 +3,7 @@ package io.kvorum.client;
 import io.kvorum.client.MirrorStatus.State;
 import io.kvorum.client.protocol.Failure;
 import io.kvorum.client.watch.WatchAnswers;
+import io.kvorum.client.watch.WatchFailover;
 import io.kvorum.client.watch.WatchTransport;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.port.Clock;
@@ -29,6 +30,9 @@ import org.slf4j.LoggerFactory;
  * reads never contact a node. While the cluster is unreachable, the mirror keeps its entries, even those that have
  * since expired, and {@link #status()} reports that it is stale.
  *
+ * <p>If a node refuses the account, reads throw that {@link RejectedException} instead of returning old values. The mirror keeps
+ * reconnecting, and is readable again once a node serves it. After any other permanent failure, reads throw it for good.
+ *
  * <p>Keys are updated individually, so writes to different keys may appear out of order. A mirror that would fill a
  * quarter of the heap fails with the code {@code too_large}.
  *
@@ -45,6 +49,8 @@ public final class KvMirror implements AutoCloseable {
     private final long maxBytes;
     private final ListenerLag lag;
     private final NavigableMap<String, KeyEntry> entries = new ConcurrentSkipListMap<>();
+    private final NavigableMap<String, KeyEntry> view =
+            CheckedView.of(Collections.unmodifiableNavigableMap(entries), this::requireReadable);
     private final Promise<KvMirror> ready = Promise.promise();
     private final List<Consumer<MirrorChange>> changeListeners = new CopyOnWriteArrayList<>();
     private final List<Consumer<MirrorStatus>> statusListeners = new CopyOnWriteArrayList<>();
@@ -52,6 +58,9 @@ public final class KvMirror implements AutoCloseable {
     private volatile MirrorStatus status = new MirrorStatus(State.LOADING, null, "The keys are being loaded", null);
     private volatile long syncedNanos;
     private volatile boolean closed;
+
+    /** What reads throw: a refusal that still holds, or the failure that ended the mirror. Otherwise null. */
+    private volatile RuntimeException unreadable;
 
     /** Whether the last event was anything but the report of an outage. A load that makes progress is awaited, however long it takes. */
     private volatile boolean receiving;
@@ -117,7 +126,15 @@ public final class KvMirror implements AutoCloseable {
 
     /** Returns the entry for a key, or null if the key has no value. The key must include the prefix. */
     public KeyEntry get(String key) {
+        requireReadable();
         return entries.get(key);
+    }
+
+    private void requireReadable() {
+        RuntimeException cause = unreadable;
+        if (cause != null) {
+            throw cause;
+        }
     }
 
     /**
@@ -127,13 +144,14 @@ public final class KvMirror implements AutoCloseable {
      * @throws java.util.NoSuchElementException if the mirror was created without values
      */
     public String text(String key) {
-        KeyEntry entry = entries.get(key);
+        KeyEntry entry = get(key);
         return entry == null ? null : entry.text();
     }
 
     /** Returns an unmodifiable live view of all keys. It is safe to iterate while the mirror changes. */
     public NavigableMap<String, KeyEntry> asMap() {
-        return Collections.unmodifiableNavigableMap(entries);
+        requireReadable();
+        return view;
     }
 
     /**
@@ -182,7 +200,7 @@ public final class KvMirror implements AutoCloseable {
         return this;
     }
 
-    /** Ends the watch. The keys remain readable. Closing again has no effect. */
+    /** Ends the watch. Keys that were readable remain so. Closing again has no effect. */
     @Override
     public void close() {
         closed = true;
@@ -194,6 +212,9 @@ public final class KvMirror implements AutoCloseable {
         if (status.state() == State.ENDED) {
             return;
         }
+        if (event.type() != WatchEvent.Type.STALE) {
+            unreadable = null;
+        }
         switch (event.type()) {
             case PUT, DELETE, EXPIRE -> set(event.key(), event.entry());
             case RESYNC -> {
@@ -201,10 +222,31 @@ public final class KvMirror implements AutoCloseable {
                 behind("The keys are being loaded", null);
             }
             case SYNCED -> synced();
-            case STALE -> behind(event.problem().detail(), event.problem());
+            case STALE -> stale(event.problem());
         }
         receiving = event.type() != WatchEvent.Type.STALE;
         startWithoutKeysIfDue();
+    }
+
+    private void stale(KvClientException problem) {
+        if (!WatchFailover.isRefusal(problem)) {
+            // An outage does not lift a refusal.
+            KvClientException cause = unreadable instanceof KvClientException refusal ? refusal : problem;
+            behind(cause.detail(), cause);
+        } else if (ready().succeeded()) {
+            if (unreadable == null) {
+                LOG.warn("A mirror was refused, and cannot be read until it reconnects. {}", problem.detail());
+            }
+            unreadable = problem;
+            behind(problem.detail(), problem);
+        } else {
+            fail(problem);
+        }
+    }
+
+    private void fail(KvClientException failure) {
+        end(failure);
+        stop.run();
     }
 
     private void set(String key, KeyEntry after) {
@@ -219,8 +261,7 @@ public final class KvMirror implements AutoCloseable {
         if (bytes > maxBytes) {
             String detail = "The mirrored data exceeds the limit of " + maxBytes
                     + " bytes (a quarter of the heap). Use a more specific prefix, omit the values, or increase -Xmx";
-            end(new RejectedException(Failure.of(FailureCode.TOO_LARGE, detail)));
-            stop.run();
+            fail(new RejectedException(Failure.of(FailureCode.TOO_LARGE, detail)));
             return;
         }
         if (after == null) {
@@ -284,8 +325,11 @@ public final class KvMirror implements AutoCloseable {
         if (status.state() == State.ENDED) {
             return;
         }
-        if (failure != null && ready().succeeded()) {
-            LOG.warn("A mirror has stopped updating. {}", failure.getMessage());
+        if (failure != null) {
+            unreadable = failure instanceof RuntimeException unchecked ? unchecked : new IllegalStateException(failure);
+            if (ready().succeeded()) {
+                LOG.warn("A mirror has failed, and can no longer be read. {}", failure.getMessage());
+            }
         }
         publish(ended(failure));
         ready.tryFail(failure != null ? failure : WatchAnswers.passing(status.reason(), null));

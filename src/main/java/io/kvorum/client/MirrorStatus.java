@@ -19,9 +19,9 @@ public record MirrorStatus(State state, Instant syncedAt, String reason, KvClien
          * The mirror has all writes acknowledged up to shortly before {@code syncedAt}, and is receiving later ones.
          */
         CURRENT,
-        /** The mirror may be missing changes since {@code syncedAt}. It catches up automatically. */
+        /** The mirror may be missing changes since {@code syncedAt}. It catches up automatically, also after a refusal. */
         STALE,
-        /** The mirror was closed or has failed permanently. It keeps its keys, but is no longer updated. */
+        /** The mirror was closed or has failed permanently. It is no longer updated, and after a failure its reads throw. */
         ENDED
     }
 

@@ -3,6 +3,7 @@ package io.kvorum.client;
 import static io.kvorum.testing.Futures.await;
 import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.client.FakeWatchNode.Call;
 import io.kvorum.failure.FailureCode;
@@ -81,5 +82,38 @@ class ConnectionWatchTest {
         Future<KvMirror> complete = Future.fromCompletionStage(kv.async().mirror(ALL.timeout(Duration.ofMillis(1))));
         node.next().refuse(FailureCode.TOO_MANY_FOLLOWERS);
         assertThat(awaitFailure(complete, UnavailableException.class).code()).contains(FailureCode.TOO_MANY_FOLLOWERS);
+    }
+
+    @Test
+    void a_refused_mirror_throws_and_keeps_reconnecting() {
+        Future<KvMirror> complete = Future.fromCompletionStage(kv.async().mirror("app/"));
+        Call call = node.next().resync("0").put("app/a", "1", "x").synced("1");
+        BlockingQueue<MirrorStatus> statuses = new LinkedBlockingQueue<>();
+        KvMirror mirror = await(complete).onStatus(statuses::add);
+
+        call.error(FailureCode.UNAUTHENTICATED);
+        assertThat(FakeWatchNode.take(statuses).state()).isEqualTo(MirrorStatus.State.STALE);
+        assertThatThrownBy(() -> mirror.text("app/a")).isInstanceOf(RejectedException.class);
+
+        node.next().refuse(FailureCode.FORBIDDEN);
+        node.next().put("app/a", "2", "y").synced("2");
+        assertThat(FakeWatchNode.take(statuses).current()).isTrue();
+        assertThat(mirror.text("app/a")).isEqualTo("y");
+    }
+
+    @Test
+    void a_mirror_stays_readable_while_its_expired_token_is_renewed() {
+        KvMirror mirror = KvClient.http(
+                        kv.vertx(), KvClientOptions.of(node.endpoint()).tokenSupplier(() -> "token"))
+                .mirror("app/");
+        try (mirror) {
+            node.next().resync("0").put("app/a", "1", "x").synced("1").error(FailureCode.UNAUTHENTICATED);
+            Call renewed = node.next();
+            assertThat(mirror.text("app/a")).isEqualTo("x");
+
+            renewed.refuse(FailureCode.UNAUTHENTICATED);
+            node.next();
+            assertThatThrownBy(() -> mirror.text("app/a")).isInstanceOf(RejectedException.class);
+        }
     }
 }

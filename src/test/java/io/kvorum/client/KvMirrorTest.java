@@ -13,10 +13,14 @@ import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class KvMirrorTest {
     private final ManualClock clock = new ManualClock();
@@ -204,8 +208,44 @@ class KvMirrorTest {
 
         assertThat(awaitFailure(mirror.ready(), RejectedException.class).code()).contains(FailureCode.TOO_LARGE);
         assertThat(stopped).isTrue();
-        assertThat(mirror.asMap()).containsOnlyKeys("b");
+        assertThatThrownBy(() -> mirror.get("b")).hasMessageContaining("exceeds the limit");
         assertThat(states).containsExactly(State.ENDED);
+    }
+
+    private void refuse(FailureCode code) {
+        mirror.apply(WatchAnswers.event("stale", FakeStore.problem(code), null, Documents.parsed()));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UNAUTHENTICATED", "FORBIDDEN", "TOO_MANY_FAILED_LOGINS"})
+    void a_refused_mirror_and_its_views_throw_until_a_node_serves_it_again(FailureCode code) {
+        hear("resync", "put a 1", "synced");
+        NavigableMap<String, KeyEntry> view = mirror.asMap();
+        Set<String> keys = view.headMap("z").keySet();
+
+        refuse(code);
+        hear("stale");
+        List<ThrowingCallable> reads = List.of(() -> mirror.text("a"), mirror::asMap, view::firstEntry, keys::iterator);
+        for (ThrowingCallable read : reads) {
+            assertThatThrownBy(read).isSameAs(mirror.status().problem());
+        }
+        assertThat(mirror.status().problem().code()).contains(code);
+
+        mirror.onChange(change -> changes.add("read " + mirror.text("a")));
+        hear("put a 2", "synced");
+        assertThat(changes).containsExactly("a:1>2", "read 2");
+        assertThat(keys).containsExactly("a");
+        assertThat(states).containsExactly(State.CURRENT, State.STALE, State.CURRENT);
+    }
+
+    @Test
+    void a_refusal_before_the_mirror_is_ready_ends_it_even_if_it_is_optional() {
+        hear("resync");
+        mirror.stopWaiting();
+        refuse(FailureCode.FORBIDDEN);
+
+        assertThat(awaitFailure(mirror.ready(), RejectedException.class).code()).contains(FailureCode.FORBIDDEN);
+        assertThat(stopped).isTrue();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.kvorum.client.watch;
 
 import io.kvorum.client.KvClientException;
+import io.kvorum.client.RejectedException;
 import io.kvorum.client.WatchEvent;
 import io.kvorum.client.WatchOptions;
 import io.kvorum.client.protocol.Requests;
@@ -13,6 +14,7 @@ import io.vertx.core.Vertx;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -28,6 +30,11 @@ public final class WatchFailover {
      */
     private static final int MAX_STALE_IN_A_ROW = 6;
 
+    private static final Set<Integer> REFUSALS = Set.of(
+            FailureCode.UNAUTHENTICATED.status(),
+            FailureCode.FORBIDDEN.status(),
+            FailureCode.TOO_MANY_FAILED_LOGINS.status());
+
     private final Vertx vertx;
     private final WatchTransport transport;
     private final Deque<WatchTransport.Node> left = new ArrayDeque<>();
@@ -41,6 +48,9 @@ public final class WatchFailover {
     private int staleInARow;
     private long pauseTimer = -1;
     private boolean begun;
+    /** Whether a refusal becomes a {@code STALE} event, instead of ending the watch. */
+    private boolean outlastsRefusals;
+
     private boolean tokenRenewed;
     private boolean closed;
     /**
@@ -60,6 +70,17 @@ public final class WatchFailover {
         WatchFailover failover = new WatchFailover(vertx, transport, options.timeout(null));
         failover.begun = true;
         return failover;
+    }
+
+    /** Makes the failover keep reconnecting after a {@link #isRefusal refusal}, for a mirror. */
+    public WatchFailover outlastingRefusals() {
+        outlastsRefusals = true;
+        return this;
+    }
+
+    /** Whether a node has refused the account. After many failed logins, a bad token gets 429 instead of 401. */
+    public static boolean isRefusal(KvClientException failure) {
+        return failure instanceof RejectedException && REFUSALS.contains(failure.status());
     }
 
     /**
@@ -132,7 +153,14 @@ public final class WatchFailover {
 
     private Future<List<WatchEvent>> broken(Throwable cause) {
         disconnect();
-        if (closed || !(cause instanceof KvClientException failure) || !mayPass(failure)) {
+        if (closed || !(cause instanceof KvClientException failure)) {
+            return Future.failedFuture(cause);
+        }
+        if (outlastsRefusals && isRefusal(failure)) {
+            problem = renewsToken(failure) ? WatchAnswers.passing(failure.detail(), failure) : failure;
+            return Future.succeededFuture(List.of(WatchAnswers.stale(problem)));
+        }
+        if (!renewsToken(failure) && !mayPass(failure)) {
             return Future.failedFuture(cause);
         }
         if (staleInARow > 0) {
@@ -145,12 +173,16 @@ public final class WatchFailover {
         return Future.succeededFuture(List.of(WatchAnswers.stale(failure)));
     }
 
-    private boolean mayPass(KvClientException failure) {
-        if (failure.codeText().equals(FailureCode.UNAUTHENTICATED.code()) && !tokenRenewed) {
-            // A watch outlives its token, so only the rejection of a fresh token is final.
-            tokenRenewed = true;
-            return transport.renewToken();
+    /** A watch outlives its token, so only the rejection of a fresh token counts. */
+    private boolean renewsToken(KvClientException failure) {
+        if (!failure.codeText().equals(FailureCode.UNAUTHENTICATED.code()) || tokenRenewed) {
+            return false;
         }
+        tokenRenewed = true;
+        return transport.renewToken();
+    }
+
+    private boolean mayPass(KvClientException failure) {
         if (failure.codeText().equals(FailureCode.LEVEL_NOT_REACHED.code())) {
             // A cluster that has already served the watch has reached the level, so this node just has yet to learn of
             // it.

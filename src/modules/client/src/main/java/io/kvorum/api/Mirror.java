@@ -11,6 +11,9 @@ import java.util.function.Consumer;
  * cluster is unreachable, the mirror keeps its entries, even those that have since expired, and {@link #isCurrent()}
  * returns false. Instances are thread-safe.
  *
+ * <p>If a node refuses the account, reads throw that {@link RejectedException} instead of returning old values. The mirror keeps
+ * reconnecting, and is readable again once a node serves it. After any other permanent failure, reads throw it for good.
+ *
  * <p>Listeners are called one at a time and may block; the mirror waits for them. Their exceptions are logged and
  * ignored.
  */
@@ -58,7 +61,7 @@ public interface Mirror extends AutoCloseable {
     /** Adds a listener that is called when the mirror stops being current, is current again, or ends. */
     Mirror onStatus(Consumer<Status> listener);
 
-    /** Ends the watch. The keys remain readable. Closing again has no effect. */
+    /** Ends the watch. Keys that were readable remain so. Closing again has no effect. */
     @Override
     void close();
 }

@@ -1,6 +1,7 @@
 package io.kvorum.api;
 
 import io.kvorum.client.KeyEntry;
+import io.kvorum.client.KvClientException;
 import io.kvorum.client.KvMirror;
 import io.kvorum.client.MirrorStatus;
 import java.util.AbstractMap;
@@ -17,6 +18,7 @@ import java.util.Spliterators;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Adapts a {@link KvMirror} to this package's types. */
 final class RunningMirror implements Mirror {
@@ -30,7 +32,15 @@ final class RunningMirror implements Mirror {
 
     @Override
     public Optional<Entry> getEntry(String key) {
-        return entry(mirror.get(key));
+        return entry(read(() -> mirror.get(key)));
+    }
+
+    private static <T> T read(Supplier<T> access) {
+        try {
+            return access.get();
+        } catch (KvClientException failure) {
+            throw ExceptionTranslator.of(failure);
+        }
     }
 
     private Optional<Entry> entry(KeyEntry entry) {
@@ -83,7 +93,12 @@ final class RunningMirror implements Mirror {
 
         @Override
         public Set<String> keySet() {
-            return mirror.asMap().keySet();
+            return new Converted<>(io.kvorum.api.Entry::key) {
+                @Override
+                public boolean contains(Object key) {
+                    return containsKey(key);
+                }
+            };
         }
 
         @Override
@@ -97,7 +112,7 @@ final class RunningMirror implements Mirror {
         }
     }
 
-    private final class Converted<T> extends AbstractSet<T> {
+    private class Converted<T> extends AbstractSet<T> {
         private final Function<Entry, T> element;
 
         Converted(Function<Entry, T> element) {
@@ -106,7 +121,7 @@ final class RunningMirror implements Mirror {
 
         @Override
         public Iterator<T> iterator() {
-            return mirror.asMap().values().stream()
+            return read(() -> mirror.asMap().values().stream())
                     .map(entry -> element.apply(Entry.of(entry, conversion)))
                     .iterator();
         }
@@ -118,7 +133,7 @@ final class RunningMirror implements Mirror {
 
         @Override
         public int size() {
-            return mirror.asMap().size();
+            return read(() -> mirror.asMap().size());
         }
     }
 }

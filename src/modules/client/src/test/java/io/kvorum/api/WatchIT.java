@@ -1,16 +1,25 @@
 package io.kvorum.api;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 class WatchIT extends OneNode {
@@ -68,6 +77,49 @@ class WatchIT extends OneNode {
         await().atMost(TestNode.PATIENCE).until(() -> statuses.stream().anyMatch(Mirror.Status::hasEnded));
         assertThat(mirror.isCurrent()).isFalse();
         assertThat(mirror.get("conf/b")).contains("two");
+    }
+
+    @Test
+    void a_refused_mirror_and_its_views_throw_the_refusal() throws IOException {
+        CompletableFuture<Void> revoked = new CompletableFuture<>();
+        HttpServer mock = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        String refusal = """
+                event: error
+                data: {"type":"urn:kvorum:problem:forbidden","status":403,"code":"forbidden","detail":"No"}
+
+                """;
+        mock.createContext("/kv", exchange -> {
+            exchange.getResponseHeaders().add("Content-Type", "text/event-stream");
+            exchange.sendResponseHeaders(200, 0);
+            try (OutputStream events = exchange.getResponseBody()) {
+                if (!revoked.isDone()) {
+                    events.write("event: synced\nid: 1\ndata: {}\n\n".getBytes(UTF_8));
+                    events.flush();
+                    revoked.join();
+                }
+                events.write(refusal.getBytes(UTF_8));
+            }
+        });
+        mock.setExecutor(task -> new Thread(task).start());
+        mock.start();
+        try (Kvorum refused = node.client()
+                .endpoints("127.0.0.1:" + mock.getAddress().getPort())
+                .build()) {
+            Mirror mirror = refused.mirror("conf/");
+            Map<String, Entry> view = mirror.asMap();
+            Set<String> keys = view.keySet();
+
+            revoked.complete(null);
+
+            await().atMost(TestNode.PATIENCE)
+                    .until(() -> mirror.status().reason().equals("No"));
+            assertThat(List.<ThrowingCallable>of(() -> mirror.get("conf/a"), view::size, keys::iterator))
+                    .allSatisfy(read -> assertThatThrownBy(read).isInstanceOf(RejectedException.class));
+            assertThat(mirror.status().hasEnded()).isFalse();
+        } finally {
+            revoked.complete(null);
+            mock.stop(0);
+        }
     }
 
     @Test

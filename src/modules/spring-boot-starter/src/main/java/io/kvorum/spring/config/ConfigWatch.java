@@ -73,7 +73,7 @@ final class ConfigWatch implements AutoCloseable {
         }
     }
 
-    /** A mirror outlasts an outage, but it cannot begin during one, and it ends when its permission is taken away. */
+    /** A mirror outlasts an outage or a refusal, but it cannot begin during one, and it ends if it grows too large. */
     private void keepMirrored(ConfigResource resource) {
         Mirror mirror = mirrors.get(resource);
         if (mirror != null && !mirror.status().hasEnded()) {
