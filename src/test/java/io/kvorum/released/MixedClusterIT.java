@@ -124,6 +124,7 @@ class MixedClusterIT {
     @Tag("full")
     void a_released_node_that_comes_late_to_a_new_cluster_is_told_what_to_install() {
         try (LocalNodes cluster = keys.cluster(directory, 3, 0)) {
+            cluster.set("cluster.founders=majority");
             cluster.node(1).install(today).start();
             cluster.start(today, 2);
             assertThat(cluster.api(1).put("session", "Ada", "?ttl=1h").status()).isEqualTo(200);
@@ -145,6 +146,7 @@ class MixedClusterIT {
     @Test
     void a_released_node_may_come_late_to_a_new_cluster_that_is_held_at_its_level() {
         try (LocalNodes cluster = keys.cluster(directory, 3, 0)) {
+            cluster.set("cluster.founders=majority");
             cluster.node(1).set("cluster.maxLevel=" + Release.LAST.level());
             cluster.node(1).install(today).start();
             cluster.start(today, 2);
