@@ -18,8 +18,6 @@ from ycsb_rows import Row
 SOURCES = Path(__file__).resolve().parents[1] / "ycsb"
 # This collector takes the least from the servers.
 CLIENT_FLAGS = ("-XX:+UseParallelGC",)
-# Before 0.5.0 a list could only begin after a key. Such a scan is as much work.
-VERSIONS_WITHOUT_FROM = ("0.1.", "0.2.", "0.3.", "0.4.")
 
 
 class Loaded:
@@ -104,6 +102,6 @@ def loaded(store: Any, classpath: str, flags: list[str]) -> Iterator[Loaded]:
         arguments = [store.url]
     else:
         urls = ",".join(store.url_of(i) for i in range(store.nodes))
-        arguments = [urls, "after" if store.version().startswith(VERSIONS_WITHOUT_FROM) else "from"]
+        arguments = [urls]
     with running([*JAVA, *CLIENT_FLAGS, *flags, "-cp", classpath, main_class(store), *arguments]) as generator:
         yield Loaded(store, generator)

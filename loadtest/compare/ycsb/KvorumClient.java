@@ -5,7 +5,6 @@ import io.kvorum.api.Kvorum;
 import io.kvorum.api.ListOptions;
 import io.kvorum.api.Value;
 import io.kvorum.api.WriteOptions;
-import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -16,20 +15,15 @@ import org.slf4j.LoggerFactory;
 public final class KvorumClient implements StoreClient {
     private final Kvorum kv;
 
-    /** Found by name, so that this class also compiles against a client that lacks {@code ListOptions.from}. */
-    private final Method lowerBound;
-
-    private KvorumClient(String urls, Method lowerBound) {
+    private KvorumClient(String urls) {
         this.kv = Kvorum.connect(urls);
-        this.lowerBound = lowerBound;
     }
 
-    /** The arguments are the URLs of the nodes, with commas between them, and how a scan begins: {@code from} or {@code after}. */
-    public static void main(String[] args) throws NoSuchMethodException {
+    /** The argument is the URLs of the nodes, with commas between them. */
+    public static void main(String[] args) {
         // Without a configuration, Logback writes its debug lines to the standard output.
         ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(Level.OFF);
-        Method lowerBound = ListOptions.class.getMethod(args[1], String.class);
-        Commands.serve(() -> new KvorumClient(args[0], lowerBound));
+        Commands.serve(() -> new KvorumClient(args[0]));
     }
 
     @Override
@@ -59,12 +53,8 @@ public final class KvorumClient implements StoreClient {
 
     @Override
     public List<String> scan(String prefix, String firstKey, int count) {
-        try {
-            Object page = lowerBound.invoke(ListOptions.prefix(prefix).limit(count).values(), firstKey);
-            return kv.list((ListOptions) page).entries().stream().map(Entry::text).toList();
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(e);
-        }
+        ListOptions page = ListOptions.prefix(prefix).limit(count).values().from(firstKey);
+        return kv.list(page).entries().stream().map(Entry::text).toList();
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.kvorum.cluster;
 
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,8 +37,6 @@ final class ClockComparison {
     private Set<String> others;
     /** The latest reading of each of the {@link #others} that has reported its clock since this node's clock last jumped. */
     private final Map<String, Reading> readings = new HashMap<>();
-    /** Those of the {@link #others} that respond without a clock. None of them has a reading. */
-    private final Set<String> olderVersions = new HashSet<>();
 
     /** The latest result, whose origin is that of the time in use. */
     private Result last;
@@ -100,7 +97,6 @@ final class ClockComparison {
     void members(Collection<String> otherMembers) {
         others = Set.copyOf(otherMembers);
         readings.keySet().retainAll(others);
-        olderVersions.retainAll(others);
     }
 
     /** Records a reading of a member's clock. The true origin lies within the uncertainty of the given one. */
@@ -108,7 +104,6 @@ final class ClockComparison {
         if (others == null || !others.contains(member)) {
             return;
         }
-        olderVersions.remove(member);
         Reading before = readings.get(member);
         Reading now = new Reading(origin, uncertainty, false);
         if (before == null) {
@@ -125,17 +120,9 @@ final class ClockComparison {
         readings.put(member, new Reading(origin, uncertainty, jumpedAway));
     }
 
-    /** Records that a member responded without reporting its clock. */
-    void hearNone(String member) {
-        if (others != null && others.contains(member)) {
-            readings.remove(member);
-            olderVersions.add(member);
-        }
-    }
-
     /** Whether the member has responded since this node started, or since this node's clock last jumped. */
     boolean hasHeard(String member) {
-        return readings.containsKey(member) || olderVersions.contains(member);
+        return readings.containsKey(member);
     }
 
     /**
@@ -173,12 +160,12 @@ final class ClockComparison {
     }
 
     private Result amongMembers(long ownOrigin) {
-        int clocks = 1 + others.size() - olderVersions.size();
+        int clocks = 1 + others.size();
         int majority = clocks / 2 + 1;
         int ownVotes = 1 + count(reading -> agrees(reading, ownOrigin));
         if (ownVotes >= majority) {
             boolean allReadingsAgree = ownVotes == 1 + readings.size();
-            boolean unanimous = !readings.isEmpty() && allReadingsAgree && olderVersions.isEmpty();
+            boolean unanimous = !readings.isEmpty() && allReadingsAgree;
             return new Result(ClockState.OK, ownOrigin, offsetFromMedian(ownOrigin), unanimous);
         }
         long theirs = median(any -> true, ownOrigin);

@@ -2,7 +2,6 @@ package io.kvorum.cluster;
 
 import io.kvorum.port.Clock;
 import java.util.Collection;
-import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -133,17 +132,15 @@ public final class ClusterClock implements Clock {
     /**
      * Records a member's response to a ping. Must be called as soon as the response arrives.
      *
-     * @param wallMillis what the member's wall clock showed; empty if its version does not report that
+     * @param wallMillis what the member's wall clock showed
      * @param askedNanos when the ping was sent
      */
-    public synchronized void hear(String member, OptionalLong wallMillis, long askedNanos) {
+    public synchronized void hear(String member, long wallMillis, long askedNanos) {
         noticeJump();
-        if (wallMillis.isEmpty()) {
-            comparison.hearNone(member);
-        } else if (askedNanos - jumpedNanos >= 0) {
+        if (askedNanos - jumpedNanos >= 0) {
             // The member read its clock during the round trip, so the middle is off by at most half of it.
             long halfTrip = (machine.nanoTime() - askedNanos) / 2;
-            comparison.hear(member, wallMillis.getAsLong() - millis(askedNanos + halfTrip), millis(halfTrip) + 1);
+            comparison.hear(member, wallMillis - millis(askedNanos + halfTrip), millis(halfTrip) + 1);
         }
         compare();
     }

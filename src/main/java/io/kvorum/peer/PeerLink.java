@@ -177,10 +177,10 @@ final class PeerLink {
         return Math.max(1, TimeUnit.NANOSECONDS.toMillis(request.deadlineNanos() - clock.nanoTime()));
     }
 
-    /** Pings the peer, and yields its wall clock time if its release reports one. */
-    Future<OptionalLong> ping(long timeoutMillis) {
+    /** Pings the peer, and yields its wall clock time. */
+    Future<Long> ping(long timeoutMillis) {
         pingsInFlight++;
-        Future<OptionalLong> response = peer.track(
+        Future<Long> response = peer.track(
                 true,
                 () -> peer.tryAdmitCall()
                         ? send(PeerCalls.PING, null, timeoutMillis)

@@ -9,8 +9,7 @@ package io.kvorum.request;
  * <p>The first line is the answer from {@link AnswerJson}, with {@code bytes} in place of the value, and {@code "json":true} for a JSON
  * value. The bare value would not suffice for a client that reports the whole answer.
  *
- * <p>Clients request this format by its media type, but must also accept JSON. Nodes send JSON for small values and siblings, and before
- * 0.5.0 for everything.
+ * <p>Clients request this format by its media type, but must also accept JSON. Nodes send JSON for small values and siblings.
  */
 public final class DetachedForm {
     public static final String TYPE = "application/vnd.kvorum.detached";

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.testing.ManualClock;
 import java.util.List;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class ClusterClockTest {
@@ -31,7 +30,7 @@ class ClusterClockTest {
         long asked = machine.nanoTime();
         long told = trueTime() + ahead;
         machine.advanceMillis(roundTripMillis);
-        clock.hear(member, OptionalLong.of(told), asked);
+        clock.hear(member, told, asked);
     }
 
     @Test
@@ -102,7 +101,7 @@ class ClusterClockTest {
         machine.advanceMillis(1);
 
         setOwn(HOURS);
-        clock.hear("b", OptionalLong.of(trueTime()), asked);
+        clock.hear("b", trueTime(), asked);
 
         assertThat(clock.state()).isEqualTo(ClockState.JUMPED);
         hear("b", HOURS);
@@ -155,12 +154,11 @@ class ClusterClockTest {
     }
 
     @Test
-    void members_that_tell_no_clock_or_have_left_do_not_count() {
+    void members_that_have_left_do_not_count() {
         clock.members(List.of("b", "c", "d"));
-        clock.hear("b", OptionalLong.empty(), machine.nanoTime());
-        clock.hear("c", OptionalLong.empty(), machine.nanoTime());
+        hear("b", 0);
+        hear("c", 0);
         hear("d", HOURS);
-        assertThat(clock.state()).isEqualTo(ClockState.DISPUTED);
 
         clock.members(List.of("b", "c"));
         hear("d", HOURS);

@@ -15,7 +15,7 @@ final class MemberMutants {
     private static final String START_TOGETHER = "the founders of a random cluster all start together";
 
     static final List<Mutant> ALL = List.of(
-            Mutant.of("founders-wait-for-all", "A new cluster stays at the first level until every member has run.")
+            Mutant.of("founders-wait-for-all", "A new cluster stays at the oldest level until every member has run.")
                     .in(
                             "cluster/BootstrapDecision.java",
                             "founders, founders, foundingLevel(others)",

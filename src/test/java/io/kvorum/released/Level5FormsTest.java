@@ -69,7 +69,7 @@ class Level5FormsTest {
             case "record" -> described(RecordCodec.decode(first.getBytes(UTF_8)));
             case "members" -> described(Topology.fromJson(first.getBytes(UTF_8)));
             case "applicant" -> String.valueOf(Applicant.parse(text)).replace(",checks=true", "");
-            case "ping" -> text(PingCodec.encode(PingCodec.decode(Buffer.buffer(text)).orElseThrow()));
+            case "ping" -> text(PingCodec.encode(PingCodec.decode(Buffer.buffer(text))));
             case "transfer" ->
                 PeerCalls.TRANSFER
                         .request()

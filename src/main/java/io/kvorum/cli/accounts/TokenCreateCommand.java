@@ -249,8 +249,7 @@ public final class TokenCreateCommand implements Runnable {
 
     private String howToLogIn() {
         if (jwtSubject != null) {
-            return "Clients authenticate by passing a JWT with --token-file. Every node must have jwt.keysFile set and"
-                    + " run version 0.3.0 or later; older nodes will reject this accounts file.";
+            return "Clients authenticate by passing a JWT with --token-file. Every node must have jwt.keysFile set.";
         }
         return commonName == null
                 ? "The token is shown only once; clients pass it with KVORUM_TOKEN or --token-file."

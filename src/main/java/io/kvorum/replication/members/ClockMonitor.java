@@ -10,7 +10,6 @@ import io.kvorum.ring.Ring;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
@@ -57,8 +56,8 @@ public final class ClockMonitor implements TopologyListener {
         clock.members(others);
     }
 
-    /** Records a member's response to a ping. The time is empty if the member's version does not report it. */
-    public void hear(String member, OptionalLong wallMillis, long askedNanos) {
+    /** Records a member's response to a ping. */
+    public void hear(String member, long wallMillis, long askedNanos) {
         clock.hear(member, wallMillis, askedNanos);
         if (compared != null && !isComparisonDue()) {
             release(compared);
@@ -124,7 +123,7 @@ public final class ClockMonitor implements TopologyListener {
     }
 
     /**
-     * Builds a refusal with a code that earlier versions know, so that their nodes and clients also try another node.
+     * Builds a refusal with a code that makes nodes and clients try another node.
      */
     private KvorumException refusal(String predicate) {
         return new KvorumException(FailureCode.UNAVAILABLE, "Node " + self + " " + predicate);

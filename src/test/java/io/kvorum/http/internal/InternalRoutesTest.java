@@ -682,9 +682,10 @@ class InternalRoutesTest {
 
     @Test
     void ping_says_who_is_there() throws MalformedRecordException {
+        long before = api.clock.wallMillis();
         RawHttp.Response answer = api.send("GET", "/internal/ping");
         assertThat(answer.status()).isEqualTo(200);
         assertCarriesTheNodesSide(answer);
-        assertThat(PingCodec.decode(Buffer.buffer(answer.body()))).isPresent();
+        assertThat(PingCodec.decode(Buffer.buffer(answer.body()))).isBetween(before, api.clock.wallMillis());
     }
 }
