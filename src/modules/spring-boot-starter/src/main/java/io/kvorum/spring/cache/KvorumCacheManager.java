@@ -76,14 +76,6 @@ public final class KvorumCacheManager implements CacheManager {
         allowNullValues = allow;
     }
 
-    /**
-     * Has no effect.
-     *
-     * @deprecated caches always follow the current transaction
-     */
-    @Deprecated
-    public void setTransactionAware(boolean aware) {}
-
     private void requireUnused() {
         Assert.state(caches.isEmpty(), "Configure the cache manager before any cache is used");
     }
