@@ -64,13 +64,14 @@ final class ClientMutants {
                     .in(PLAN, "action == Action.RESERVE ? State.OURS : State.ACQUIRED", "State.ACQUIRED")
                     .caughtByTest(WAITING, NO_CLIENT),
             Mutant.of(
-                            "confirmation-has-no-condition",
+                            "confirmation-takes-any-value",
                             "A waiter confirms a reservation that another holder has replaced.")
                     .in(
-                            "recipe/LeasedKey.java",
-                            "write(ours(false), ifUnchanged(etag)",
-                            "write(ours(false), (etag == null ? ifUnchanged(null) : PutOptions.DEFAULT.ifMatch(\"*\"))")
-                    .caughtByTest(WAITING, NO_CLIENT),
+                            ACQUISITION,
+                            "key.claim(etag, step.ttl())",
+                            "key.read(null).compose(any -> key.claim(any.etag(), step.ttl()))")
+                    .caughtByTest(
+                            WAITING + "#a_waiter_whose_reservation_has_expired_waits_for_the_next_holder", NO_CLIENT),
             Mutant.of("waiter-reserves-whole-lease", "A waiter that has vanished blocks the lock for its lease.")
                     .in(PLAN, "longestMillis), reservation)", "longestMillis), options.ttl())")
                     .caughtByTest("sim.locks.QueueSchedulesTest", "only the simulation of locks has waiters"),

@@ -290,7 +290,8 @@ final class LockClient {
                             node.receiveInsert(KEY, value, options, open.future(), response::handle, reset));
             call.onComplete(response -> {
                 history.ended(own);
-                if (response.succeeded()) {
+                // A grant after a hang-up excuses no delay, because the node should have dropped that waiter.
+                if (response.succeeded() && !open.future().isComplete()) {
                     history.served(own);
                     history.taken(ttlMillis);
                 }

@@ -64,7 +64,7 @@ final class LockHistory {
         }
     }
 
-    /** A write has taken the key, whether or not its client hears of that. */
+    /** A write has taken the key, even if its client has vanished. */
     void taken(long ttlMillis) {
         takenUntilNanos = now() + ttlMillis * MILLI;
     }
