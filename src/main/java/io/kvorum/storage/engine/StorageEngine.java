@@ -107,7 +107,6 @@ public final class StorageEngine {
                 listener,
                 ports.clock(),
                 hybridClock,
-                metadata,
                 memoryLimit,
                 new MemoryReserve(settings.memory().recordBytes(), store),
                 heldBackKeys);
