@@ -96,7 +96,9 @@ public final class TestNodes implements AutoCloseable {
         }
         starting.forEach(Futures::await);
         awaitConnected();
-        if (count > 1) {
+        // With a cluster secret, only nodes may read the member list.
+        if (count > 1
+                && sharedSettings.stream().noneMatch(setting -> setting.startsWith("access.clusterSecretFile="))) {
             awaitWithScaledTimeout().until(this::isTopologyStable);
         }
     }

@@ -150,7 +150,7 @@ public final class FutureBuildWriter {
     private void write() {
         SimNode member = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
         String key = "hot" + random.nextInt(SimSettings.HOT_KEYS);
-        boolean allowed = member.isUp() && cluster.hasLatestTopology(member);
+        boolean allowed = member.isUp() && member.process().coordinator() != null && cluster.hasLatestTopology(member);
         List<SimNode> replicas = allowed ? cluster.replicas(member.process().topology(), key) : List.of();
         if (!allowed || !replicas.stream().allMatch(SimNode::isUp)) {
             return;

@@ -46,7 +46,7 @@ class CombinedRoundSchedulesTest {
         first = script.call(home, RegisterOperation.create("first"));
     }
 
-    /** Makes the write during which the home probes the other replicas. Its later rounds are combined. */
+    /** Makes a write that shows the home that all replicas are healthy. Its later rounds are combined. */
     private RegisterResult warmUp() {
         return script.call(home, RegisterOperation.after(first, "old").lasting(3_000));
     }
@@ -74,16 +74,6 @@ class CombinedRoundSchedulesTest {
         assertThat(write.isDone()).isTrue();
         assertThat(write.awaitResult().isWritten()).isTrue();
         assertEveryMajorityReads("new");
-    }
-
-    @Test
-    void replica_that_missed_the_probe_gets_separate_prepare_and_accept() {
-        script.hold(Calls.COMBINED, home, c);
-        RegisterResult old = warmUp();
-
-        script.call(home, RegisterOperation.after(old, "new"));
-
-        assertThat(valueAt(c)).isEqualTo("new");
     }
 
     @Test

@@ -48,7 +48,7 @@ class LoneCallerSchedulesTest {
     /** The result of the latest write, whose ETag the next one expects. */
     private RegisterResult last;
 
-    /** The first write shows the home that all replicas are healthy, and during the second it probes them. */
+    /** The first write shows the home that all replicas are healthy. */
     @BeforeEach
     void warmUp() {
         last = submit(RegisterOperation.create("0")).awaitResult();

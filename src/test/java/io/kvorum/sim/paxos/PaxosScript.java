@@ -64,7 +64,7 @@ public final class PaxosScript {
         QUERIES_AND_PREPARES("/internal/vote", "\nnull\n"),
         /** Paxos accepts. */
         ACCEPTS("/internal/vote", "\"siblings\""),
-        /** Combined prepare-and-accept messages, and the probes for whether a replica supports them. */
+        /** Combined prepare-and-accept messages. */
         COMBINED("/internal/vote", "\"after"),
         /** Plain writes, hinted handoff and repair. */
         REPLICATION("/internal/replicate", ""),

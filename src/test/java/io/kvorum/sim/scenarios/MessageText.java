@@ -54,7 +54,8 @@ final class MessageText {
         byte[] body = call.body().getBytes();
         try {
             return switch (call.path()) {
-                case "/internal/vote" -> ofPaxosCall(call);
+                case "/internal/vote" ->
+                    join(VoteCodec.decodeRequest(call.body().getBytes(), RULES), MessageText::ofPaxos);
                 case "/internal/replicate" -> "Replicate";
                 case "/internal/coordinate" -> "Forward " + ofWrite(ForwardCodec.decodeRequest(body, RULES, 0));
                 case "/internal/topology" -> ofMembers(Topology.fromJson(body));
@@ -165,12 +166,6 @@ final class MessageText {
 
     private static String ofValue(Sibling write) {
         return write.isTombstone() ? "a tombstone" : "\"" + write.value().asText() + "\"";
-    }
-
-    /** The receiver of a probe decodes it as a read, so only its bytes tell them apart. */
-    private static String ofPaxosCall(Wire.Call call) {
-        String text = join(VoteCodec.decodeRequest(call.body().getBytes(), RULES), MessageText::ofPaxos);
-        return call.body().toString().contains("\"afterNone\"") ? text.replace("Read", "Probe") : text;
     }
 
     private static String ofPaxos(PaxosMessage message) {
