@@ -115,8 +115,8 @@ final class EventBusKvClient extends AbstractKvClient implements RetrySettings {
     }
 
     @Override
-    Future<KeyPage> page(KvRequest request, Duration patience) {
-        return ask(request, patience, reply -> Answers.page(reply, Documents.parsed()));
+    Future<KeyPage> page(ListOptions options, boolean readableOnly, Duration patience) {
+        return ask(KvRequest.list(options), patience, reply -> Answers.page(reply, Documents.parsed()));
     }
 
     @Override

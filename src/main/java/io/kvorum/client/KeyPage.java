@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  *
  * @param entries the keys, in UTF-8 byte order
  * @param next the argument for {@link ListOptions#after(String)} that fetches the next page, or null on the last page
- * @param partial whether keys may be missing, because the account may read only some keys with the prefix or the page
+ * @param partial whether keys may be missing, because {@link KvClient#listReadable} has left some out or the page
  *     is {@code incomplete}
  * @param prefixes the subdirectories, in the same order and each ending in the delimiter; empty unless the list has a
  *     {@link ListOptions#delimiter(String)}

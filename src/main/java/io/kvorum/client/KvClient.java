@@ -225,10 +225,21 @@ public interface KvClient {
 
     /**
      * Lists one page of keys. While the nodes report that they are unavailable, the request is retried until the
-     * timeout, because a node's first list can take a few seconds.
+     * timeout, because a node's first list can take a few seconds. Fails with a {@link RejectedException} if the account may
+     * read only some of the keys with the prefix.
      */
     default Future<KeyPage> list(ListOptions options) {
         return Future.failedFuture(new UnsupportedOperationException("This client does not support listing keys"));
+    }
+
+    /** Like {@link #list}, but omits the keys that the account may not read. Such a page is marked {@link KeyPage#partial()}. */
+    default Future<KeyPage> listReadable(ListOptions options) {
+        return list(options);
+    }
+
+    /** Like {@link #stream}, but omits the keys that the account may not read. */
+    default KeyStream streamReadable(ListOptions options) {
+        return stream(options);
     }
 
     /**
@@ -242,7 +253,7 @@ public interface KvClient {
 
     /**
      * Counts the keys with the given prefix, or all keys if it is empty. The time grows with the number of keys, to a
-     * few seconds for a million, and may exceed the client's timeout.
+     * few seconds for a million, and may exceed the client's timeout. Fails if the account may read only some of those keys.
      */
     default Future<Long> count(String prefix) {
         return Future.failedFuture(new UnsupportedOperationException("This client does not support counting keys"));

@@ -10,14 +10,20 @@ import io.kvorum.access.AccountsCodec;
 import io.kvorum.access.Rights;
 import io.kvorum.cli.cluster.DownMembers;
 import io.kvorum.cli.cluster.WaitOption;
+import io.kvorum.cli.command.CommandSession;
 import io.kvorum.cli.terminal.Console;
+import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientOptions;
+import io.kvorum.client.ListOptions;
+import io.kvorum.client.RejectedException;
 import io.kvorum.failure.Outcome;
+import io.kvorum.testing.Futures;
 import io.kvorum.testing.Java;
 import io.kvorum.testing.NeedsPosix;
 import io.kvorum.testing.TestAuthority;
 import io.kvorum.testing.TestNodes;
 import io.kvorum.text.Sha256;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -31,6 +37,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -57,6 +64,7 @@ class SecuredCommandsTest extends CliTest {
         Accounts accounts = new Accounts(List.of(
                 account("root", Rights.ALL),
                 account("shop", Rights.of(List.of("read:shop/", "write:shop/"))),
+                account("half", Rights.of(List.of("read:half/mine/", "write:half/"))),
                 account("blind", Rights.of(List.of("read:none/", "write:"))),
                 new Account("ops", null, "ops", Rights.ALL, null, false, null)));
         List<String> settings = new ArrayList<>(authority.settings("required", authority.node("node1")));
@@ -194,8 +202,64 @@ class SecuredCommandsTest extends CliTest {
         assertThat(as("shop", "backup", "--prefix", "shop/").exit()).isZero();
         as("root", "backup", backup.toString()).succeeded();
         as("blind", "restore", backup.toString()).failed(1, "forbidden");
-        assertThat(as("shop", "export").err()).contains("warning: only the keys");
-        assertThat(as("blind", "delete", "--all", "--yes").err()).contains("keys may not have been deleted");
+    }
+
+    @Test
+    void with_narrow_rights_a_command_fails_unless_it_accepts_a_part() throws IOException {
+        as("root", "put", "half/theirs", "1", "--raw-value").succeeded();
+        as("root", "put", "half/mine/a", "1", "--raw-value").succeeded();
+        Path earlier = Files.writeString(directory.resolve("earlier"), "an earlier export");
+        for (String command : List.of(
+                "list half/",
+                "list --partial",
+                "count",
+                "export",
+                "export " + earlier,
+                "delete --prefix half/ --yes")) {
+            Outcome refused = as("half", command.split(" ", -1)).failed(1, "forbidden");
+            assertThat(refused.err()).contains("--readable-only");
+            assertThat(refused.out()).isEmpty();
+        }
+        assertThat(earlier).hasContent("an earlier export");
+
+        assertThat(as("half", "count", "half/mine/").succeeded().out()).isEqualTo("1\n");
+        assertThat(as("half", "count", "--readable-only").succeeded().out()).isEqualTo("1\n");
+        assertThat(as("half", "list", "--readable-only").succeeded().out()).isEqualTo("half/mine/a\n");
+        assertThat(as("half", "export", "--readable-only").succeeded().lines()).hasSize(1);
+        assertThat(as("half", "usage").succeeded().out()).contains("half/");
+        as("half", "delete", "--prefix", "half/", "--yes", "--readable-only").succeeded();
+        assertThat(as("root", "list", "half/").out()).isEqualTo("half/theirs\n");
+    }
+
+    @Test
+    void with_narrow_rights_the_clients_listings_fail_unless_they_accept_a_part() {
+        as("root", "put", "shop/listed", "1", "--raw-value").succeeded();
+        try (CommandSession session = new CommandSession()) {
+            KvClient client = KvClient.http(
+                    session.vertx(),
+                    KvClientOptions.of(nodes.address("node1"))
+                            .authorities(authority.file())
+                            .token("shop"));
+            ListOptions wide = ListOptions.of("sh");
+
+            for (Future<?> listing : List.of(
+                    client.list(wide),
+                    client.list(wide.partial(true)),
+                    client.count("sh"),
+                    client.stream(wide).collect(Collectors.counting()))) {
+                RejectedException refusal = Futures.awaitFailure(listing, RejectedException.class);
+                assertThat(refusal.codeText()).isEqualTo("forbidden");
+                assertThat(refusal).hasMessageContaining("readableOnly");
+            }
+
+            assertThat(session.await(client.listReadable(wide.limit(1))).partial())
+                    .isTrue();
+            assertThat(session.await(client.streamReadable(wide).collect(Collectors.counting())))
+                    .isPositive();
+            assertThat(session.await(client.count("shop/"))).isPositive();
+            assertThat(session.await(client.list(ListOptions.of("shop/"))).partial())
+                    .isFalse();
+        }
     }
 
     /** Waits for a member that is none of the servers. */

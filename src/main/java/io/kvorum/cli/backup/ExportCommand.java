@@ -6,6 +6,7 @@ import io.kvorum.cli.command.ClusterCalls;
 import io.kvorum.cli.command.ExitStatusHelp;
 import io.kvorum.cli.command.FileFailures;
 import io.kvorum.cli.command.FileReplacement;
+import io.kvorum.cli.command.ReadableOnlyOption;
 import io.kvorum.cli.command.TypedPath;
 import io.kvorum.cli.entry.LineSink;
 import io.kvorum.cli.entry.ReplacingSink;
@@ -68,6 +69,9 @@ public final class ExportCommand extends ClientCommand {
     @Mixin
     private ReadQuorumOption r;
 
+    @Mixin
+    private ReadableOnlyOption readableOnly;
+
     public ExportCommand(Console console) {
         super(console);
     }
@@ -127,7 +131,11 @@ public final class ExportCommand extends ClientCommand {
     }
 
     private long export(ClusterCalls cluster, String after, Sink sink) throws IOException {
-        cluster.whenPartial(() -> console().tell("warning: only the keys that this account can read are exported"));
+        if (!readableOnly.isGiven()) {
+            cluster.whenPartial(() -> {
+                throw ReadableOnlyOption.refusal(prefix);
+            });
+        }
         // A resumed export does not know how many keys the file already has.
         Future<Long> total =
                 console().watched() && after == null ? cluster.count(prefix) : Future.failedFuture("not counted");

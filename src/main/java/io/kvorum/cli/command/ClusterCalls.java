@@ -222,8 +222,8 @@ public final class ClusterCalls implements Cluster, BackupPages {
     }
 
     public KeyPage firstKey(String prefix) {
-        return session.await(
-                checked(() -> client.list(ListOptions.DEFAULT.prefix(prefix).limit(1))));
+        return session.await(checked(
+                () -> client.listReadable(ListOptions.DEFAULT.prefix(prefix).limit(1))));
     }
 
     /**

@@ -2,6 +2,7 @@ package io.kvorum.cli.keys;
 
 import io.kvorum.cli.command.ClientCommand;
 import io.kvorum.cli.command.ExitStatusHelp;
+import io.kvorum.cli.command.ReadableOnlyOption;
 import io.kvorum.cli.command.Slips;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.Format;
@@ -26,6 +27,9 @@ public final class CountCommand extends ClientCommand {
     private PrefixArgument prefixArgument;
 
     @Mixin
+    private ReadableOnlyOption readableOnly;
+
+    @Mixin
     private Format.Choice output;
 
     public CountCommand(Console console) {
@@ -37,8 +41,12 @@ public final class CountCommand extends ClientCommand {
         String prefix = prefixArgument.value(this::usage).orElse("");
         long count = ask(
                 target().options(console()),
-                (session, options) ->
-                        KeyCount.of(session, KvClient.http(session.vertx(), options), prefix, new SystemClock()));
+                (session, options) -> KeyCount.of(
+                        session,
+                        KvClient.http(session.vertx(), options),
+                        prefix,
+                        readableOnly.isGiven(),
+                        new SystemClock()));
         console().println(output.json() ? new JsonObject().put("count", count).encodePrettily() : Long.toString(count));
         if (count == 0) {
             Slips.patternHint(prefix).ifPresent(console()::tell);

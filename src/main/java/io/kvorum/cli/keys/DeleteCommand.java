@@ -5,6 +5,7 @@ import io.kvorum.cli.command.CliException;
 import io.kvorum.cli.command.ClientCommand;
 import io.kvorum.cli.command.ExitStatusHelp;
 import io.kvorum.cli.command.KeyArgument;
+import io.kvorum.cli.command.ReadableOnlyOption;
 import io.kvorum.cli.command.Slips;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.Format;
@@ -81,6 +82,9 @@ public final class DeleteCommand extends ClientCommand {
     private String w;
 
     @Mixin
+    private ReadableOnlyOption readableOnly;
+
+    @Mixin
     private Format.Choice output;
 
     public DeleteCommand(Console console) {
@@ -145,16 +149,16 @@ public final class DeleteCommand extends ClientCommand {
             } else {
                 ListOptions list = ListOptions.of(all ? "" : prefix).timeout(target().timeout());
                 if (!yes) {
-                    ask(KeyCount.of(session, deletion.client(), list.prefix(), new SystemClock()));
+                    ask(KeyCount.of(
+                            session, deletion.client(), list.prefix(), readableOnly.isGiven(), new SystemClock()));
                 }
-                KeyPages.each(session, deletion::client, list, page -> {
-                    deletion.delete(page.entries().stream().map(KeyEntry::key).toList());
-                    if (page.partial() && page.next() == null) {
-                        console()
-                                .tell("warning: some keys may not have been deleted, because this account is not"
-                                        + " allowed to list all of them");
-                    }
-                });
+                KeyPages.each(
+                        session,
+                        deletion::client,
+                        list,
+                        readableOnly.isGiven(),
+                        page -> deletion.delete(
+                                page.entries().stream().map(KeyEntry::key).toList()));
             }
             console()
                     .println(

@@ -3,6 +3,7 @@ package io.kvorum.cli.keys;
 import io.kvorum.cli.command.CommandSession;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.ListOptions;
+import io.kvorum.client.RejectedException;
 import io.kvorum.client.UnavailableException;
 import io.kvorum.port.Clock;
 import java.util.concurrent.TimeUnit;
@@ -15,13 +16,16 @@ final class KeyCount {
 
     private KeyCount() {}
 
-    /** Asks the node to count, which is fastest. If that single request times out, counts page by page, each with its own timeout. */
-    static long of(CommandSession session, KvClient client, String prefix, Clock clock) {
+    /**
+     * Asks the node to count, which is fastest. If that single request times out, counts page by page, each with its own timeout. So it
+     * does if the client refuses to count a part of the keys.
+     */
+    static long of(CommandSession session, KvClient client, String prefix, boolean readableOnly, Clock clock) {
         long beganNanos = clock.nanoTime();
         try {
             return session.await(client.count(prefix));
-        } catch (UnavailableException e) {
-            if (clock.nanoTime() - beganNanos < LONG_NANOS) {
+        } catch (UnavailableException | RejectedException e) {
+            if (e instanceof RejectedException ? e.status() != 0 : clock.nanoTime() - beganNanos < LONG_NANOS) {
                 throw e;
             }
             LongAdder keys = new LongAdder();
@@ -29,6 +33,7 @@ final class KeyCount {
                     session,
                     client,
                     ListOptions.of(prefix),
+                    readableOnly,
                     page -> keys.add(page.entries().size()));
             return keys.sum();
         }

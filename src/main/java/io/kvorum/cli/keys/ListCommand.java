@@ -3,6 +3,7 @@ package io.kvorum.cli.keys;
 import io.kvorum.cli.command.CliException;
 import io.kvorum.cli.command.ClientCommand;
 import io.kvorum.cli.command.ExitStatusHelp;
+import io.kvorum.cli.command.ReadableOnlyOption;
 import io.kvorum.cli.command.Slips;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.Format;
@@ -79,6 +80,9 @@ public final class ListCommand extends ClientCommand {
     private boolean partial;
 
     @Mixin
+    private ReadableOnlyOption readableOnly;
+
+    @Mixin
     private Format.Choice output;
 
     private boolean foundKeys;
@@ -109,7 +113,7 @@ public final class ListCommand extends ClientCommand {
                 key(from));
         KeyPrinter printer = printer();
         askMore((session, client) -> {
-            String next = KeyPages.each(session, client, options, page -> {
+            String next = KeyPages.each(session, client, options, readableOnly.isGiven(), page -> {
                 List<KeyEntry> entries = page.entriesAndPrefixes();
                 foundKeys |= !entries.isEmpty();
                 incomplete |= page.incomplete();

@@ -85,10 +85,10 @@ public final class UsageCommand extends ClientCommand {
     }
 
     private void scan(CommandSession session, KvClient client, Usage usage) {
-        ListOptions options = new ListOptions(prefix, null, 0, false, target().timeout(), null, false);
+        ListOptions options = ListOptions.of(prefix).timeout(target().timeout());
         try (Progress progress =
                 new Progress(console(), keys -> Double.NaN, "Use a longer prefix to scan fewer keys.")) {
-            KeyPages.each(session, client, options, page -> {
+            KeyPages.each(session, client, options, true, page -> {
                 page.entries().forEach(entry -> usage.add(entry.key(), entry.bytes(), hasTtl(entry)));
                 progress.moved(usage.total().keys());
             });

@@ -31,7 +31,7 @@ class KeyCountTest extends CliTest {
                         return Future.failedFuture(
                                 Exceptions.unavailable(Failure.of(FailureCode.UNAVAILABLE, "No response")));
                     });
-            return KeyCount.of(session, client, "user:", clock);
+            return KeyCount.of(session, client, "user:", false, clock);
         }
     }
 

@@ -177,7 +177,12 @@ final class Calls {
     }
 
     Call<?, Page> list(ListOptions options) {
-        return Call.read("list", () -> client.list(options.forList()), page -> new Page(page, conversion));
+        return Call.read(
+                "list",
+                () -> options.isReadableOnly()
+                        ? client.listReadable(options.forList())
+                        : client.list(options.forList()),
+                page -> new Page(page, conversion));
     }
 
     Call<?, Long> count(String prefix) {

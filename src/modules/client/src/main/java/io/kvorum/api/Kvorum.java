@@ -206,7 +206,8 @@ public interface Kvorum extends AutoCloseable {
 
     /**
      * Returns the keys with the given prefix, in UTF-8 byte order. The stream fetches them lazily, and need not be
-     * closed. A key that exists throughout appears exactly once, even if a node fails.
+     * closed. A key that exists throughout appears exactly once, even if a node fails. The account must be able to
+     * read all of them; see {@link ListOptions#readableOnly}.
      */
     Stream<String> keys(String prefix);
 

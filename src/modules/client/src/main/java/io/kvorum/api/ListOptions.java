@@ -6,9 +6,11 @@ import java.util.Objects;
 /** Options that select the keys of a {@link Page}. Instances are immutable; each setter returns a modified copy. */
 public final class ListOptions {
     private final io.kvorum.client.ListOptions options;
+    private final boolean readableOnly;
 
-    private ListOptions(io.kvorum.client.ListOptions options) {
+    private ListOptions(io.kvorum.client.ListOptions options, boolean readableOnly) {
         this.options = options;
+        this.readableOnly = readableOnly;
     }
 
     /**
@@ -16,7 +18,7 @@ public final class ListOptions {
      * keys.
      */
     public static ListOptions prefix(String prefix) {
-        return new ListOptions(io.kvorum.client.ListOptions.of(Objects.requireNonNull(prefix, "prefix")));
+        return new ListOptions(io.kvorum.client.ListOptions.of(Objects.requireNonNull(prefix, "prefix")), false);
     }
 
     /**
@@ -24,7 +26,7 @@ public final class ListOptions {
      * bounds apply.
      */
     public ListOptions from(String key) {
-        return new ListOptions(options.from(key));
+        return new ListOptions(options.from(key), readableOnly);
     }
 
     /**
@@ -32,7 +34,7 @@ public final class ListOptions {
      * key.
      */
     public ListOptions after(String key) {
-        return new ListOptions(options.after(key));
+        return new ListOptions(options.after(key), readableOnly);
     }
 
     /**
@@ -40,17 +42,17 @@ public final class ListOptions {
      * {@link Page#prefixes()}.
      */
     public ListOptions delimiter(String delimiter) {
-        return new ListOptions(options.delimiter(delimiter));
+        return new ListOptions(options.delimiter(delimiter), readableOnly);
     }
 
     /** Sets the maximum number of keys and prefixes in the page. */
     public ListOptions limit(int most) {
-        return new ListOptions(options.limit(most));
+        return new ListOptions(options.limit(most), readableOnly);
     }
 
     /** Includes the values in the entries. */
     public ListOptions values() {
-        return new ListOptions(options.values(true));
+        return new ListOptions(options.values(true), readableOnly);
     }
 
     /**
@@ -58,12 +60,24 @@ public final class ListOptions {
      * {@link Page#isIncomplete()}.
      */
     public ListOptions partial() {
-        return new ListOptions(options.partial(true));
+        return new ListOptions(options.partial(true), readableOnly);
+    }
+
+    /**
+     * Lists the readable keys if the account may read only some with the prefix. Without this, such a list throws a
+     * {@link RejectedException}.
+     */
+    public ListOptions readableOnly() {
+        return new ListOptions(options, true);
     }
 
     /** Sets the timeout for this request, including failover. */
     public ListOptions timeout(Duration timeout) {
-        return new ListOptions(options.timeout(timeout));
+        return new ListOptions(options.timeout(timeout), readableOnly);
+    }
+
+    boolean isReadableOnly() {
+        return readableOnly;
     }
 
     io.kvorum.client.ListOptions forList() {

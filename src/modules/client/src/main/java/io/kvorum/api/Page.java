@@ -40,7 +40,7 @@ public final class Page {
     }
 
     /**
-     * Returns whether keys may be missing, because the account may read only some keys with the prefix or the page
+     * Returns whether keys may be missing, because {@link ListOptions#readableOnly} has left some out or the page
      * {@link #isIncomplete is incomplete}.
      */
     public boolean isPartial() {

@@ -96,7 +96,9 @@ final class ImportedProperties extends MapPropertySource {
         List<Entry> entries = new ArrayList<>();
         String after = null;
         do {
-            Page page = kv.list(ListOptions.prefix(resource.prefix).values().after(after));
+            // The client's own refusal would advise an option that an import does not have.
+            Page page = kv.list(
+                    ListOptions.prefix(resource.prefix).values().readableOnly().after(after));
             Assert.state(
                     !page.isPartial(),
                     () -> resource + " cannot be imported: permission denied for some keys. Grant the account the"
