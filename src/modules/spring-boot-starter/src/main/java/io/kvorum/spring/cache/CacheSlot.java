@@ -2,6 +2,7 @@ package io.kvorum.spring.cache;
 
 import io.kvorum.api.Entry;
 import io.kvorum.api.Value;
+import java.util.Base64;
 import java.util.Optional;
 
 /**
@@ -41,6 +42,20 @@ record CacheSlot(CacheKey key, String primaryEtag) {
 
     Value wrap(byte[] bytes) {
         return Value.ofBytes(bytes, "application/octet-stream" + owner() + fields());
+    }
+
+    /** An entry that counts as a miss, and names the bytes that a transaction will store. */
+    Value placeholder(byte[] bytes) {
+        return Value.ofBytes(new byte[0], placeholderType(bytes));
+    }
+
+    boolean isPlaceholder(Entry entry, byte[] bytes) {
+        return contentType(entry).equals(placeholderType(bytes));
+    }
+
+    private String placeholderType(byte[] bytes) {
+        return "application/octet-stream" + owner() + ";pending="
+                + digest(key.fields() + Base64.getEncoder().encodeToString(bytes));
     }
 
     /** Empty unless the entry belongs to the key. */

@@ -10,6 +10,7 @@ import io.kvorum.api.ReadOptions;
 import io.kvorum.api.WriteOptions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -37,6 +38,9 @@ final class CacheStore {
     /** An eviction leaves overflow entries behind, so they expire even in a cache without a TTL. */
     private static final Duration OVERFLOW_TTL = Duration.ofDays(1);
 
+    /** A transaction that takes longer only evicts its entries. */
+    private static final WriteOptions PLACEHOLDER = WriteOptions.DEFAULT.ttl(Duration.ofMinutes(10));
+
     private final Kvorum kv;
     private final String prefix;
     private final Duration ttl;
@@ -48,11 +52,12 @@ final class CacheStore {
     /** Until keys of different types appear, a put takes the primary slot without reading it. At worst that costs another key a miss. */
     private volatile boolean hasMixedTypes;
 
-    /** An empty value is a delete. */
-    private record Write(CacheKey key, Optional<byte[]> value, boolean isSent, CompletableFuture<Void> done) {
+    /** An empty value is a delete. A placeholder names its value, and does not store it. */
+    private record Write(
+            CacheKey key, Optional<byte[]> value, boolean isPlaceholder, boolean isSent, CompletableFuture<Void> done) {
         /** Another key of the same slot is about to lose its entry. */
         Optional<byte[]> valueOf(CacheKey reader) {
-            return reader.equals(key) ? value : Optional.empty();
+            return reader.equals(key) && !isPlaceholder ? value : Optional.empty();
         }
     }
 
@@ -151,11 +156,32 @@ final class CacheStore {
 
     /** An empty value deletes the entry. */
     CompletableFuture<Void> write(CacheKey key, Optional<byte[]> value) {
+        return enqueue(key, value, false);
+    }
+
+    /** Evicts the entry in such a way that {@link #expects} notices any later eviction. */
+    CompletableFuture<Void> writePlaceholder(CacheKey key, byte[] value) {
+        return enqueue(key, Optional.of(value), true);
+    }
+
+    /** Whether the key has this value or its placeholder. Transactions that have loaded the same value do not disturb each other. */
+    boolean expects(CacheKey key, byte[] value) {
+        Futures.join(settled(Stream.ofNullable(pending.get(key.withoutFields()))));
+        CacheSlot slot = CacheSlot.primary(key);
+        Optional<Entry> found = kv.getEntry(prefix + slot.name());
+        return found.filter(entry -> slot.isPlaceholder(entry, value)).isPresent()
+                || slot.unwrap(found)
+                        .filter(bytes -> Arrays.equals(bytes, value))
+                        .isPresent();
+    }
+
+    private CompletableFuture<Void> enqueue(CacheKey key, Optional<byte[]> value, boolean isPlaceholder) {
         Write write = pending.compute(
                 key.withoutFields(),
                 (unused, last) -> new Write(
                         key,
                         value,
+                        isPlaceholder,
                         last == null,
                         last == null || last.isSent() ? new CompletableFuture<>() : last.done()));
         if (write.isSent()) {
@@ -165,44 +191,46 @@ final class CacheStore {
     }
 
     private void send(Write write) {
-        CompletableFuture.completedStage(write.value())
-                .thenCompose(value -> request(write.key(), value))
-                .whenComplete((nothing, failure) -> {
-                    Write next = pending.compute(
-                            write.key().withoutFields(),
-                            (unused, last) ->
-                                    last.isSent() ? null : new Write(last.key(), last.value(), true, last.done()));
-                    if (next != null) {
-                        send(next);
-                    }
-                    if (failure == null) {
-                        write.done().complete(null);
-                    } else {
-                        write.done().completeExceptionally(failure);
-                    }
-                });
+        CompletableFuture.completedStage(write).thenCompose(this::request).whenComplete((nothing, failure) -> {
+            Write next = pending.compute(
+                    write.key().withoutFields(),
+                    (unused, last) -> last.isSent()
+                            ? null
+                            : new Write(last.key(), last.value(), last.isPlaceholder(), true, last.done()));
+            if (next != null) {
+                send(next);
+            }
+            if (failure == null) {
+                write.done().complete(null);
+            } else {
+                write.done().completeExceptionally(failure);
+            }
+        });
     }
 
-    private CompletionStage<Void> request(CacheKey key, Optional<byte[]> value) {
+    private CompletionStage<Void> request(Write write) {
+        CacheKey key = write.key();
+        Optional<byte[]> value = write.value();
         if (value.isEmpty()) {
             return ttl.isZero() ? kv.async().delete(prefix + key.text()) : evict(prefix + key.text());
         }
-        return slotToWrite(key)
-                .thenCompose(slot -> kv.async().put(prefix + slot.name(), slot.wrap(value.get()), expiry(slot)))
-                .thenRun(() -> {})
-                .exceptionallyCompose(failure -> {
-                    String code = code(failure);
-                    if (code.endsWith("too_large")) {
-                        log.skipped("skipped an oversized value", failure);
-                    } else if (code.equals(QUOTA_EXCEEDED)) {
-                        log.skipped("could not store a value because a storage quota was reached", failure);
-                    } else if (NO_ROOM.contains(code)) {
-                        log.skipped("could not store a value", failure);
-                    } else {
-                        return CompletableFuture.failedStage(failure);
-                    }
-                    return deleteIfPresent(key);
-                });
+        CompletionStage<?> put = write.isPlaceholder()
+                ? kv.async().put(prefix + key.text(), CacheSlot.primary(key).placeholder(value.get()), PLACEHOLDER)
+                : slotToWrite(key).thenCompose(slot -> kv.async()
+                        .put(prefix + slot.name(), slot.wrap(value.get()), expiry(slot)));
+        return put.thenRun(() -> {}).exceptionallyCompose(failure -> {
+            String code = code(failure);
+            if (code.endsWith("too_large")) {
+                log.skipped("skipped an oversized value", failure);
+            } else if (code.equals(QUOTA_EXCEEDED)) {
+                log.skipped("could not store a value because a storage quota was reached", failure);
+            } else if (NO_ROOM.contains(code)) {
+                log.skipped("could not store a value", failure);
+            } else {
+                return CompletableFuture.failedStage(failure);
+            }
+            return deleteIfPresent(key);
+        });
     }
 
     /**

@@ -209,6 +209,12 @@ class KvorumCache extends AbstractValueAdaptingCache {
         finish(write(key, bytes));
     }
 
+    /** Evicts the entry, and leaves a placeholder for these bytes. */
+    void announce(CacheKey key, byte[] bytes) {
+        forgetLoads(key.withoutFields());
+        finish(store.writePlaceholder(key, bytes));
+    }
+
     /** Equal keys may differ in their fields. There are no more loads than callers, so the search is short. */
     private void forgetLoads(CacheKey withoutFields) {
         loads.keySet().removeIf(loading -> loading.withoutFields().equals(withoutFields));

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** What one transaction has changed in one cache. Confined to the thread of the transaction. */
 final class PendingChanges {
@@ -44,8 +45,15 @@ final class PendingChanges {
 
     /** Turns each put into an eviction. */
     void forgetValues() {
-        byText.replaceAll((text, change) -> new Change(change.key(), Optional.empty(), change.isStored()));
-        bytes = CHANGE_BYTES * byText.size();
+        forgetValues(put -> true);
+    }
+
+    /** Turns these puts into evictions. */
+    void forgetValues(Predicate<Change> puts) {
+        byText.replaceAll((text, change) -> change.value().isPresent() && puts.test(change)
+                ? new Change(change.key(), Optional.empty(), change.isStored())
+                : change);
+        bytes = byText.values().stream().mapToLong(Change::size).sum();
     }
 
     /** Keeps only the changes that a rollback must undo. */

@@ -14,12 +14,18 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * <p>A change evicts the entry at once, so no old value survives if this server dies just after the commit. The change is applied
  * after the commit, because others may have cached the old value again. Until then, the transaction reads its own changes.
  *
+ * <p>A put evicts by writing a placeholder. If that is gone at the commit, another transaction has changed the entry, and the value
+ * may be older than the database's. The commit then only evicts.
+ *
  * <p>Spring's own decorator only defers the changes. With it, a transaction reads the value that it has just evicted.
  */
 final class TransactionAwareCache extends KvorumCache {
+    private final CacheStore store;
+
     private TransactionAwareCache(
             String name, CacheStore store, CacheSerializer serializer, boolean allowNullValues, CacheLog log) {
         super(name, store, serializer, allowNullValues, log);
+        this.store = store;
     }
 
     /** Returns the superclass, so that the manager loads without spring-tx. */
@@ -102,7 +108,7 @@ final class TransactionAwareCache extends KvorumCache {
     void replace(CacheKey key, Optional<byte[]> bytes) {
         if (isInTransaction()) {
             defer(new PendingChanges.Change(key, bytes, false));
-            super.replace(key, Optional.empty());
+            bytes.ifPresentOrElse(value -> announce(key, value), () -> super.replace(key, bytes));
         } else {
             super.replace(key, bytes);
         }
@@ -182,6 +188,9 @@ final class TransactionAwareCache extends KvorumCache {
             PendingChanges due = changes;
             changes = new PendingChanges();
             try {
+                // This comes first, because clearing deletes the placeholders.
+                due.forgetValues(
+                        change -> !store.expects(change.key(), change.value().orElseThrow()));
                 if (due.isCleared()) {
                     TransactionAwareCache.super.clear();
                 }

@@ -107,6 +107,22 @@ class TransactionAwareCacheIT {
     }
 
     @Test
+    void commit_stores_no_value_that_another_transaction_has_outdated() {
+        transaction(true, () -> {
+            List.of(1, 2, 3).forEach(key -> cache.put(key, "old"));
+            transaction(true, () -> {
+                other.evict(1);
+                other.put(2, "new");
+                other.put(3, "old");
+            });
+        });
+
+        assertThat(other.get(1)).isNull();
+        assertThat(other.get(2)).isNull();
+        assertThat(other.get(3, String.class)).isEqualTo("old");
+    }
+
+    @Test
     void inner_transaction_and_savepoint_have_their_own_outcome() {
         transaction(false, () -> {
             cache.put(1, "outer");
