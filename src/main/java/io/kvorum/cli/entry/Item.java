@@ -40,7 +40,12 @@ public sealed interface Item {
          * today's holder or result.
          */
         public boolean isLease() {
-            return key.startsWith("lock:") || puts.stream().anyMatch(Entry::isPendingOnce);
+            return puts.stream().anyMatch(put -> isLock(put) || isPendingOnce(put));
+        }
+
+        /** Every lock expires, so a permanent value under that prefix is the application's own. */
+        private boolean isLock(String put) {
+            return key.startsWith("lock:") && RawJson.textOfMember(put, "expires") != null;
         }
 
         private static boolean isPendingOnce(String put) {

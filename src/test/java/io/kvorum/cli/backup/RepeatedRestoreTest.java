@@ -176,8 +176,9 @@ class RepeatedRestoreTest extends CliTest {
     void overwriting_replaces_no_lock_and_reopens_no_finished_once() throws IOException {
         nodes.start(1);
         Map<String, String> saved = Map.of(
-                "lock:free", "{\"holder\":\"old\"}",
-                "lock:held", "{\"holder\":\"old\"}",
+                "lock:door", "\"old\"",
+                "lock:free", "{\"holder\":\"old\"},\"expires\":\"2100-01-01T00:00:00Z\"",
+                "lock:held", "{\"holder\":\"old\"},\"expires\":\"2100-01-01T00:00:00Z\"",
                 "once:done", "{\"once\":\"done\",\"id\":\"old\"}",
                 "once:finished", "{\"id\":\"old\",\"once\":\"pending\"}",
                 "once:missing", "{\"once\":\"pending\",\"id\":\"old\"}",
@@ -186,16 +187,17 @@ class RepeatedRestoreTest extends CliTest {
         save(keys.stream()
                 .map(key -> "{\"key\":\"" + key + "\",\"value\":" + saved.get(key) + "}")
                 .toList());
-        List.of("lock:held", "once:done", "once:finished", "report").forEach(key -> put(key, "new"));
+        List.of("lock:door", "lock:held", "once:done", "once:finished", "report")
+                .forEach(key -> put(key, "new"));
 
         assertThat(kvorum("restore", backup, "--overwrite", "--dry-run").out())
                 .isEqualTo(
-                        "would restore 4 keys (overwriting 2 already in the cluster), keep 2 already in the cluster\n");
+                        "would restore 5 keys (overwriting 3 already in the cluster), keep 2 already in the cluster\n");
         assertThat(kvorum("restore", backup, "--overwrite").succeeded().out())
-                .isEqualTo("restored 4 keys, kept 2 already in the cluster\n");
+                .isEqualTo("restored 5 keys, kept 2 already in the cluster\n");
 
         assertThat(keys).filteredOn(key -> values(key).contains("new")).containsExactly("lock:held", "once:finished");
-        assertThat(keys).filteredOn(key -> values(key).get(0).contains("old")).hasSize(4);
+        assertThat(keys).filteredOn(key -> values(key).get(0).contains("old")).hasSize(5);
     }
 
     @ParameterizedTest
