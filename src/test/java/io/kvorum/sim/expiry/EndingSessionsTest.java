@@ -59,12 +59,7 @@ class EndingSessionsTest {
 
     private void startCluster() {
         cluster.nodes().forEach(SimNode::start);
-        assertThat(cluster.time()
-                        .runUntil(
-                                () -> cluster.nodes().stream()
-                                        .allMatch(member -> member.isUp()
-                                                && member.process().level() == SimBuild.HIGHEST),
-                                60 * SECOND))
+        assertThat(cluster.time().runUntil(() -> cluster.nodes().stream().allMatch(SimNode::canVote), 60 * SECOND))
                 .isTrue();
     }
 
@@ -96,17 +91,9 @@ class EndingSessionsTest {
 
     @Test
     void record_count_tracks_the_live_sessions_even_with_a_dead_member() {
-        cluster.nodes().forEach(SimNode::start);
+        startCluster();
         SimNode node = cluster.nodes().get(0);
-        assertThat(cluster.time()
-                        .runUntil(
-                                () -> cluster.nodes().stream()
-                                        .allMatch(member -> member.isUp()
-                                                && member.process().level() == SimBuild.HIGHEST),
-                                60 * SECOND))
-                .isTrue();
-        cluster.nodes().get(2).disableAutoRestart();
-        cluster.nodes().get(2).kill();
+        kill(cluster.nodes().get(2));
 
         List<Integer> keys = new ArrayList<>();
         for (int minute = 0; minute < 10; minute++) {

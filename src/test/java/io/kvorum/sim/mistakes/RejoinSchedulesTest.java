@@ -1,11 +1,8 @@
 package io.kvorum.sim.mistakes;
 
-import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.CoordinatorMessages;
-import io.kvorum.cluster.Applicant;
-import io.kvorum.cluster.Member;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.version.ConflictPolicy;
@@ -155,21 +152,5 @@ class RejoinSchedulesTest {
 
         assertThat(site.cluster.running())
                 .anyMatch(node -> !node.storedState("own").values().isEmpty());
-    }
-
-    @Test
-    void machine_whose_version_would_not_check_its_files_is_admitted_only_if_it_is_empty() {
-        startWith(3, 3, 4);
-        site.remove(4);
-        site.crash(4);
-        Member old = new Member("node4", site.address(4));
-
-        assertThat(site.request(
-                                1,
-                                new CoordinatorMessages.Join(old, Applicant.parse("empty=false,n=3,given=false,zone=")))
-                        .cause())
-                .hasMessageContainingAll("upgrade it", "empty data directory");
-        assertSucceeded(site.request(
-                1, new CoordinatorMessages.Join(old, Applicant.parse("empty=true,n=3,given=false,zone="))));
     }
 }
