@@ -21,6 +21,8 @@ x-settings: &settings
   KVORUM_TLS_AUTHORITIES_FILE: /etc/kvorum/ca.pem
   KVORUM_ACCESS_ACCOUNTS_FILE: /etc/kvorum/accounts.json
   KVORUM_ACCESS_REFUSE_OPEN: "true"
+  # A web page has no token, so these nodes serve any host name.
+  KVORUM_HTTP_HOSTS: ""
 
 services:
   node1:

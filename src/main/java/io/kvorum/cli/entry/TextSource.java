@@ -23,8 +23,8 @@ import org.apache.commons.io.input.ReaderInputStream;
  */
 public final class TextSource {
     private static final String NOT_UTF_8 =
-            "the text is not valid UTF-8. Save the file as UTF-8, or specify its encoding, for example --encoding"
-                    + " windows-1252";
+            "the text is not valid UTF-8. Save the file as UTF-8. If all of it is in another encoding, specify that, for"
+                    + " example --encoding windows-1252";
 
     private static final int BUFFER_BYTES = 1 << 16;
 
