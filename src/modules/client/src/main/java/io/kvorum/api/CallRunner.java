@@ -75,6 +75,8 @@ final class CallRunner {
                 throw error;
             }
             throw failure instanceof RuntimeException unchecked ? unchecked : e;
+        } finally {
+            thread.leave();
         }
     }
 

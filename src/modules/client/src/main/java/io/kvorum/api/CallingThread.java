@@ -42,8 +42,11 @@ final class CallingThread implements ApplicationThread {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } finally {
-            left.complete(null);
         }
+    }
+
+    /** Call this only once the outcome is decided. It can cancel the request, and that failure would hide the interrupt. */
+    void leave() {
+        left.complete(null);
     }
 }
