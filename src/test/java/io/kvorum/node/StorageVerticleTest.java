@@ -52,6 +52,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class StorageVerticleTest {
     private static final long TIMEOUT_MILLIS = 20_000;
     private static final long KEEP_MILLIS = 864_000_000;
+    private static final long MAX_SKEW_MILLIS = 10_000;
     /** Four times quorum.maxTimeoutMs and clock.maxSkewMs. */
     private static final long UNDER_WAY_MILLIS = 130_000;
 
@@ -123,7 +124,7 @@ class StorageVerticleTest {
     void a_tombstone_goes_once_it_is_old_enough() {
         delete("k");
         Tombstone tombstone = tombstone("k");
-        clock.advanceMillis(KEEP_MILLIS - UNDER_WAY_MILLIS - 1);
+        clock.advanceMillis(MAX_SKEW_MILLIS + UNDER_WAY_MILLIS - 1);
         assertThat(purge(true, tombstone)).containsExactly(false);
         assertThat(fetch(Long.MAX_VALUE, "k")).doesNotContain(Found.NOTHING);
         clock.advanceMillis(1);
