@@ -25,7 +25,11 @@ public final class PingCodec {
         return (HEAD + wallMillis + TAIL).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** @throws MalformedRecordException if the body reports no clock */
+    /**
+     * Returns the wall clock that a response reports.
+     *
+     * @throws MalformedRecordException if the body reports none
+     */
     public static long decode(Buffer bodyOrNull) throws MalformedRecordException {
         String text = bodyOrNull == null ? "" : bodyOrNull.toString(StandardCharsets.US_ASCII);
         long plain = text.startsWith(HEAD) && text.endsWith(TAIL)

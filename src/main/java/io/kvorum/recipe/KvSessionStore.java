@@ -205,7 +205,7 @@ public final class KvSessionStore implements SessionStore {
                     .recover(failure -> confirm(key, session, state, failure))
                     .map(written -> {
                         session.markStored(state);
-                        return written;
+                        return (Void) null;
                     })
                     .recover(failure -> failure instanceof ConditionFailedException && attemptsLeft > 1
                             ? store(key, session, state, attemptsLeft - 1)

@@ -173,7 +173,8 @@ class KvorumVerticleTest {
         await(vertx.deployVerticle(kvorum, smallSegments));
         await(kvorum.client().put("before", "v"));
 
-        // A directory has taken the name of a later segment. A new log has up to three, because each rise of the level begins one.
+        // A directory has taken the name of a later segment. A new log has up to three, because each rise of the level
+        // begins one.
         Path obstacle = Files.createDirectory(directory.resolve("inside").resolve("wal-4.ndjson"));
         for (int i = 0; i < 20 && kvorum.ready().succeeded(); i++) {
             await(kvorum.client().put("k" + i, "v".repeat(8000)).otherwiseEmpty());

@@ -10,7 +10,7 @@ public final class NamedPlan {
     private final AcquisitionPlan plan;
     private Action last;
 
-    /** @param ttlMillis 0 unless the step writes */
+    /** The next request. Its TTL is 0 unless it writes. */
     public record Step(String action, long waitMillis, long ttlMillis) {}
 
     public NamedPlan(LockOptions options, boolean retriesWrites) {

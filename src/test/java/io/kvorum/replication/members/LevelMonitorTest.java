@@ -6,10 +6,6 @@ import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
-import io.kvorum.replication.ReplicationPorts;
-import io.kvorum.testing.ManualReplicas;
-import io.kvorum.testing.RecordedEvents;
-import io.kvorum.testing.VirtualTime;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -22,9 +18,6 @@ class LevelMonitorTest implements LevelMonitor.Ports {
     private static final String READY = "build=2,speaks=2,requires=1,uses=1";
     private static final String REQUIRING = "build=2,speaks=2,requires=2,uses=1";
 
-    private final VirtualTime time = new VirtualTime();
-    private final ReplicationPorts ports =
-            new ReplicationPorts(new ManualReplicas(), time.clock(), time.scheduler(), new RecordedEvents());
     private final List<String> done = new ArrayList<>();
     private final List<Promise<Void>> disk = new ArrayList<>();
     private Levels told = Levels.of("node1", new SpokenLevels(2, 2, 1, 1));

@@ -43,7 +43,6 @@ final class SimWire implements Wire {
      * Creates the wire of one incarnation.
      *
      * @param from the caller's node id
-     * @param build the caller's build
      * @param nodeAt resolves an address to its node, or to null if there is none
      */
     SimWire(

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -82,7 +83,7 @@ class WatchIT extends OneNode {
     @Test
     void a_refused_mirror_and_its_views_throw_the_refusal() throws IOException {
         CompletableFuture<Void> revoked = new CompletableFuture<>();
-        HttpServer mock = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer mock = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         String refusal = """
                 event: error
                 data: {"type":"urn:kvorum:problem:forbidden","status":403,"code":"forbidden","detail":"No"}

@@ -158,7 +158,8 @@ class OwnNodeIT {
                 .put("limits.valueBytes", 10_000);
         KvorumClusterManager manager = KvorumClusterManager.find(join(settings)).orElseThrow();
 
-        // A directory has taken the name of a later segment. A new log has up to three, because each rise of the level begins one.
+        // A directory has taken the name of a later segment. A new log has up to three, because each rise of the level
+        // begins one.
         Files.createDirectory(directory.resolve("node1").resolve("wal-4.ndjson"));
         IntStream.range(0, 40).forEach(i -> manager.client().put("k" + i, "x".repeat(9_000)));
 
