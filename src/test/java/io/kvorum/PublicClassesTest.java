@@ -44,8 +44,12 @@ class PublicClassesTest {
     /** These classes are public only so that the client's other packages can use them. */
     private static final Pattern IN_CLIENT_SUBPACKAGE = Pattern.compile(".*/io/kvorum/client/\\w+/[^/]+\\.class");
 
+    /** The manual shows none of these, although public classes name them or stand beside them. They may change freely. */
+    private static final Pattern UNDOCUMENTED = Pattern.compile(
+            "io\\.kvorum\\.((json|ring|runtime)\\..*|client\\.(InsertQueue|QueuedInsert)|failure\\.(Invariant|SocketErrors))");
+
     /** Records that gain a component with every new setting: applications read them, and {@link ConfigLoader} makes them. */
-    private static final Set<String> ONLY_READ = Set.of("io.kvorum.config", "io.kvorum.cluster", "io.kvorum.ring");
+    private static final Set<String> ONLY_READ = Set.of("io.kvorum.config", "io.kvorum.cluster");
 
     private static final Set<String> OF_EVERY_OBJECT = Set.of("equals", "hashCode", "toString");
 
@@ -60,7 +64,9 @@ class PublicClassesTest {
         Set<Class<?>> classes = new LinkedHashSet<>();
         while (!found.isEmpty()) {
             Class<?> type = found.remove();
-            if (type.getName().startsWith("io.kvorum.") && isOffered(type) && classes.add(type)) {
+            boolean isDocumented = type.getName().startsWith("io.kvorum.")
+                    && !UNDOCUMENTED.matcher(type.getName()).matches();
+            if (isDocumented && isOffered(type) && classes.add(type)) {
                 members(type).flatMap(PublicClassesTest::shown).forEach(shown -> addClasses(shown, found));
                 supertypes(type).forEach(supertype -> addClasses(supertype, found));
             }
