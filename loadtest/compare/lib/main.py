@@ -158,6 +158,7 @@ def parser():
     add("--growth-keys", type=positives, metavar="N,N", help="the sizes of the node in growth (default: 1000000,5000000)")
     add("--memory-mib", type=positive, metavar="N", help="the limit of a node in memory, disk, operations and engines (default: 1024), and endurance (default: 512)")
     add("--percents", type=percents, metavar="N,N", help="of endurance: the shares of the highest rate that it runs after that rate (default: 50)")
+    add("--kill", action="store_true", help="of endurance: kills node3 before each run below the highest rate, and lets it return under load")
     add("--engines", type=lambda text: names(text, engines.ENGINES), metavar="A,B", help="of endurance (default: disk,memory)")
     add("--data-mib", type=positive, metavar="N", help="of the values in disk (default: 10240) and operations (default: 1024)")
     add("--application", action="store_true", help="of operations: counts the failed calls of a light application beside them")
@@ -233,6 +234,8 @@ def options_of(arguments):
         options.jar = options.jar.resolve()
     if options.baseline is not None and options.mode not in BASELINE_MODES:
         root.error(f"only {', '.join(BASELINE_MODES)} measure beside a --baseline, found {options.mode}")
+    if options.kill and options.mode not in ("endurance", "all"):
+        root.error(f"only endurance takes --kill, found {options.mode}")
     if options.profile and options.mode not in ("ycsb", "all"):
         root.error(f"only ycsb takes --profile, found {options.mode}")
     if options.node_flags and options.mode not in ("ycsb", "first-minute", "all"):

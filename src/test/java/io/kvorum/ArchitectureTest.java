@@ -274,7 +274,7 @@ class ArchitectureTest {
                 + "|replication\\.(PaxosCoordinator|[a-z]+)|storage)\\..*");
         Pattern published = Pattern.compile(".*\\.(CoordinatorService\\.(members|peers|paxos|storage)"
                 + "|Members\\.(levels|startup)|LevelMonitor\\.(levels|isReached)|StartupGate\\.(isOver|requireOpen)"
-                + "|Peers\\.(settings|link|isLearning|reportsTopology)"
+                + "|Peers\\.(settings|link|isLearning|reportsTopology|noteResponse)"
                 + "|PaxosCoordinator\\.requirePossible|OwnStorage\\.onFrontLoop)");
         noClasses()
                 .that()

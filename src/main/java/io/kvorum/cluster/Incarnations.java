@@ -31,6 +31,8 @@ public final class Incarnations {
     private static final String HANDED_OVER = "handedOver";
     private static final String UNCHECKED_LEVEL = "uncheckedLevel";
 
+    private static final String EXCLUSIONS = "exclusions";
+
     private final Incarnation own;
     private final String ownText;
     /** The earlier starts of this generation, latest first, each at the count to which it had advanced. */
@@ -41,6 +43,7 @@ public final class Incarnations {
     private final boolean quarantined;
     private final boolean handedOver;
     private final int uncheckedLevel;
+    private final Exclusions exclusions;
 
     private Incarnations(
             Incarnation own,
@@ -48,7 +51,9 @@ public final class Incarnations {
             SortedMap<String, String> known,
             boolean quarantined,
             boolean handedOver,
-            int uncheckedLevel) {
+            int uncheckedLevel,
+            Exclusions exclusions) {
+        this.exclusions = exclusions;
         this.handedOver = quarantined && handedOver;
         this.quarantined = quarantined;
         this.uncheckedLevel = uncheckedLevel;
@@ -60,7 +65,7 @@ public final class Incarnations {
 
     /** The history of a node that knows no other node. */
     public static Incarnations of(Incarnation own) {
-        return new Incarnations(own, List.of(), new TreeMap<>(), false, false, 0);
+        return new Incarnations(own, List.of(), new TreeMap<>(), false, false, 0, Exclusions.NONE);
     }
 
     public Incarnation own() {
@@ -103,7 +108,8 @@ public final class Incarnations {
         List<Incarnation> before = new ArrayList<>(past.size() + 1);
         before.add(own);
         before.addAll(past.subList(0, Math.min(past.size(), PAST - 1)));
-        return new Incarnations(own.startedAgain(entropy), before, known, quarantined, handedOver, uncheckedLevel);
+        return new Incarnations(
+                own.startedAgain(entropy), before, known, quarantined, handedOver, uncheckedLevel, exclusions);
     }
 
     /**
@@ -112,7 +118,13 @@ public final class Incarnations {
      */
     public Incarnations renewed(Incarnation remembered, Entropy entropy) {
         return new Incarnations(
-                own.renewedAfter(remembered, entropy), List.of(), known, quarantined, false, uncheckedLevel);
+                own.renewedAfter(remembered, entropy),
+                List.of(),
+                known,
+                quarantined,
+                false,
+                uncheckedLevel,
+                exclusions.forgetting());
     }
 
     /**
@@ -120,7 +132,7 @@ public final class Incarnations {
      * {@linkplain #isBehind behind}.
      */
     public Incarnations advanced() {
-        return new Incarnations(own.advanced(), past, known, quarantined, handedOver, uncheckedLevel);
+        return new Incarnations(own.advanced(), past, known, quarantined, handedOver, uncheckedLevel, exclusions);
     }
 
     /**
@@ -139,11 +151,11 @@ public final class Incarnations {
     }
 
     Incarnations withHandover(boolean on) {
-        return new Incarnations(own, past, known, quarantined, on, uncheckedLevel);
+        return new Incarnations(own, past, known, quarantined, on, uncheckedLevel, exclusions);
     }
 
     public Incarnations withQuarantine(boolean on) {
-        return new Incarnations(own, past, known, on, handedOver, uncheckedLevel);
+        return new Incarnations(own, past, known, on, handedOver, uncheckedLevel, exclusions);
     }
 
     /**
@@ -155,7 +167,15 @@ public final class Incarnations {
     }
 
     public Incarnations withUncheckedLevel(int level) {
-        return new Incarnations(own, past, known, quarantined, handedOver, level);
+        return new Incarnations(own, past, known, quarantined, handedOver, level, exclusions);
+    }
+
+    public Exclusions exclusions() {
+        return exclusions;
+    }
+
+    public Incarnations withExclusions(Exclusions changed) {
+        return new Incarnations(own, past, known, quarantined, handedOver, uncheckedLevel, changed);
     }
 
     /**
@@ -188,7 +208,7 @@ public final class Incarnations {
         }
         SortedMap<String, String> more = new TreeMap<>(known);
         more.put(node, incarnation.toString());
-        return new Incarnations(own, past, more, quarantined, handedOver, uncheckedLevel);
+        return new Incarnations(own, past, more, quarantined, handedOver, uncheckedLevel, exclusions);
     }
 
     /**
@@ -212,6 +232,9 @@ public final class Incarnations {
             }
             if (uncheckedLevel != 0) {
                 json.writeNumberField(UNCHECKED_LEVEL, uncheckedLevel);
+            }
+            if (!exclusions.equals(Exclusions.NONE)) {
+                json.writeStringField(EXCLUSIONS, exclusions.toString());
             }
             json.writeStringField("own", ownText);
             json.writeArrayFieldStart("past");
@@ -250,6 +273,12 @@ public final class Incarnations {
                 uncheckedLevel = json.getIntValue();
                 json.nextToken();
             }
+            Exclusions exclusions = Exclusions.NONE;
+            if (EXCLUSIONS.equals(json.currentName())) {
+                StrictJson.expect(json.nextToken(), JsonToken.VALUE_STRING);
+                exclusions = Exclusions.parse(json.getText());
+                json.nextToken();
+            }
             if (!"own".equals(json.currentName())) {
                 throw new IllegalArgumentException("the field \"own\" is missing");
             }
@@ -271,7 +300,7 @@ public final class Incarnations {
                 known.put(node, Incarnation.parse(json.getText()).toString());
             }
             StrictJson.end(json);
-            return new Incarnations(own, past, known, quarantined, handedOver, uncheckedLevel);
+            return new Incarnations(own, past, known, quarantined, handedOver, uncheckedLevel, exclusions);
         });
     }
 
@@ -283,12 +312,13 @@ public final class Incarnations {
                 && known.equals(other.known)
                 && quarantined == other.quarantined
                 && handedOver == other.handedOver
-                && uncheckedLevel == other.uncheckedLevel;
+                && uncheckedLevel == other.uncheckedLevel
+                && exclusions.equals(other.exclusions);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(own, past, known, quarantined, handedOver, uncheckedLevel);
+        return Objects.hash(own, past, known, quarantined, handedOver, uncheckedLevel, exclusions);
     }
 
     @Override

@@ -110,6 +110,7 @@ final class StorageVerticle extends VerticleBase {
     private void serve(StorageService recovered) {
         service = recovered;
         meters.showEngine(settings.engine());
+        meters.watchTombstones(service::tombstoneCount);
         NodeBus bus = new NodeBus(new VertxBus(vertx), settings.nodeId());
         if (storeThread == null) {
             meters.watch(

@@ -18,7 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a node's parts, and replaces them by parts that salvage when the files are damaged and the node may heal itself.
+ * Runs a node's parts, and replaces them by parts that salvage when the files are damaged and the node may heal itself. An excluded node
+ * restarts in the same way, without a salvage.
  * The process stays, because an embedded node has nobody to restart it. A start is always tried without a salvage first,
  * because a salvage takes an ordinary torn write for lost data.
  *
@@ -74,6 +75,7 @@ final class Supervisor {
             port = parts.port();
             here(parts.damage()).onSuccess(message -> onDamage(parts, wait -> wait.whileRunning(message)));
             parts.failure().onFailure(cause -> onFailure(parts, cause));
+            here(parts.restartRequired()).onSuccess(now -> restartAfterExclusion(parts));
             return null;
         });
     }
@@ -120,6 +122,24 @@ final class Supervisor {
             restarted =
                     healing.relayDuring(replicas, () -> restart(StartMode.HEAL)).onFailure(this::fail);
         }
+    }
+
+    /** Damaged parts are left to their healing, which restarts them too. */
+    private synchronized void restartAfterExclusion(NodeWiring parts) {
+        if (isOver() || !parts.equals(wiring) || healing != null) {
+            return;
+        }
+        LOG.warn(
+                "The other members have excluded node {} because it was unreachable for too long. It restarts within its process to check its data",
+                config.node().id());
+        List<Member> others = topology().members().stream()
+                .filter(member -> !member.id().equals(config.node().id()))
+                .toList();
+        Promise<Void> started = Promise.promise();
+        restarted = started.future().onFailure(this::fail);
+        newHealing().relayDuring(others, () -> restart(StartMode.PLAIN)
+                .onComplete(started)
+                .compose(up -> here(wiring.checked())));
     }
 
     private boolean isOver() {

@@ -79,6 +79,7 @@ public final class FrontLinks {
     }
 
     private void observe(String address, Wire.Reply reply) {
+        peers.noteResponse(reply);
         if (hasNewClusterState(reply)) {
             home.observe(address, reply);
         }
@@ -98,6 +99,7 @@ public final class FrontLinks {
                 || incarnation == null
                 || !Peers.reportsTopology(known.topology().get(), reply)
                 || !known.incarnations().get().agree(node, incarnation, reply.header(InternalHeaders.KNOWS))
+                || !known.incarnations().get().exclusions().agree(reply.header(InternalHeaders.EXCLUSIONS))
                 || !known.levels().get().agree(node, reply.header(InternalHeaders.LEVEL));
     }
 }

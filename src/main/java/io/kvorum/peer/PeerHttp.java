@@ -10,6 +10,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.failure.SocketErrors;
 import io.kvorum.port.Entropy;
+import io.kvorum.protocol.ExcludedCalls;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.PeerCall;
 import io.kvorum.request.ProblemJson;
@@ -142,8 +143,21 @@ final class PeerHttp {
                     if (reply.status() != FailureCode.FOREIGN_CLUSTER.status()) {
                         observer.accept(address, reply);
                     }
-                    return reply.status() / 100 == 2 ? requireLevelInUse(reply) : Future.failedFuture(problem(reply));
+                    return reply.status() / 100 == 2
+                            ? requireNoExclusion(route, reply)
+                            : Future.failedFuture(problem(reply));
                 });
+    }
+
+    /** Rejects a response that must not count because one of the two nodes is excluded. */
+    private Future<Wire.Reply> requireNoExclusion(PeerCall.Route route, Wire.Reply reply) {
+        KvorumException refusal = ExcludedCalls.refusalOfResponse(
+                incarnations.get().exclusions(),
+                settings.self(),
+                reply.header(InternalHeaders.NODE),
+                reply.header(InternalHeaders.EXCLUSIONS),
+                route.path());
+        return refusal == null ? requireLevelInUse(reply) : Future.failedFuture(refusal);
     }
 
     /**
@@ -180,6 +194,10 @@ final class PeerHttp {
         headers.put(InternalHeaders.TOPOLOGY, current.digest());
         headers.put(InternalHeaders.INCARNATION, currentIncarnations.ownText());
         headers.put(InternalHeaders.LEVEL, levels.get().ownText());
+        if (currentIncarnations.exclusions().header() != null) {
+            headers.put(
+                    InternalHeaders.EXCLUSIONS, currentIncarnations.exclusions().header());
+        }
         if (node != null) {
             headers.put(InternalHeaders.RECEIVER, node);
             String known = currentIncarnations.knownText(node);

@@ -1,5 +1,7 @@
 package io.kvorum.protocol;
 
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.kvorum.cluster.Exclusion;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.json.JsonBytes;
@@ -12,6 +14,7 @@ import io.kvorum.replication.purge.PurgeRequest.Tombstone;
 import io.kvorum.request.RequestRules;
 import io.kvorum.version.RecordDigest;
 import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -40,7 +43,17 @@ public final class PurgeCodec {
     private static final JsonShape TOMBSTONE = new JsonShape(
             "A line of the body",
             "{\"key\": \"…\", \"digest\": \"…\", \"millis\": …}",
-            Map.of("key", Kind.TEXT, "digest", Kind.TEXT, "millis", Kind.NUMBER));
+            Map.of(
+                    "key",
+                    Kind.TEXT,
+                    "digest",
+                    Kind.TEXT,
+                    "millis",
+                    Kind.NUMBER,
+                    "without",
+                    Kind.TEXT,
+                    "number",
+                    Kind.NUMBER));
 
     private static final byte[] TRUE = "true\n".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] FALSE = "false\n".getBytes(StandardCharsets.US_ASCII);
@@ -55,6 +68,9 @@ public final class PurgeCodec {
                         json.writeStringField("key", tombstone.key());
                         json.writeStringField("digest", tombstone.digest().toString());
                         json.writeNumberField("millis", tombstone.millis());
+                        if (body.length() == 0) {
+                            write(request.without(), json);
+                        }
                     }))
                     .appendByte((byte) '\n');
         }
@@ -68,6 +84,7 @@ public final class PurgeCodec {
      */
     public static PurgeRequest decodeRequest(byte[] body, boolean remove, RequestRules rules) {
         List<Tombstone> tombstones = new ArrayList<>();
+        Exclusion without = null;
         int from = 0;
         while (from < body.length) {
             if (tombstones.size() == MAX_TOMBSTONES) {
@@ -77,10 +94,29 @@ public final class PurgeCodec {
                         Map.of("limit", MAX_TOMBSTONES));
             }
             int end = ByteScan.indexOf(body, from, body.length, (byte) '\n');
-            tombstones.add(tombstone(TOMBSTONE.read(Arrays.copyOfRange(body, from, end)), rules));
+            JsonFields line = TOMBSTONE.read(Arrays.copyOfRange(body, from, end));
+            without = from == 0 ? exclusion(line) : without;
+            tombstones.add(tombstone(line, rules));
             from = end + 1;
         }
-        return new PurgeRequest(tombstones, remove);
+        return new PurgeRequest(tombstones, remove, without);
+    }
+
+    /** Names the exclusion of a purge, if it has one, in the first line of its request. */
+    static void write(Exclusion withoutOrNull, JsonGenerator json) throws IOException {
+        if (withoutOrNull != null) {
+            json.writeStringField("without", withoutOrNull.node());
+            json.writeNumberField("number", withoutOrNull.number());
+        }
+    }
+
+    /** The exclusion that the first line of a request names; null if it names none. */
+    static Exclusion exclusion(JsonFields line) {
+        if (line.has("without") != line.has("number")) {
+            throw new KvorumException(
+                    FailureCode.INVALID_REQUEST, "A purge must name both \"without\" and \"number\", or neither");
+        }
+        return line.has("without") ? new Exclusion(line.text("without"), line.number("number")) : null;
     }
 
     private static Tombstone tombstone(JsonFields fields, RequestRules rules) {

@@ -25,7 +25,7 @@ public final class ReservedPurgeCodec {
     private static final JsonShape HEAD = new JsonShape(
             "The first line of the body",
             "{\"floor\": …, \"remove\": false}",
-            Map.of("floor", Kind.NUMBER, "remove", Kind.FLAG));
+            Map.of("floor", Kind.NUMBER, "remove", Kind.FLAG, "without", Kind.TEXT, "number", Kind.NUMBER));
     private static final JsonShape KEY =
             new JsonShape("A line of the body", "{\"key\": \"…\"}", Map.of("key", Kind.TEXT));
 
@@ -35,6 +35,7 @@ public final class ReservedPurgeCodec {
         Buffer body = Buffer.buffer(JsonBytes.object(json -> {
             json.writeNumberField("floor", request.floorMillis());
             json.writeBooleanField("remove", request.remove());
+            PurgeCodec.write(request.without(), json);
         }));
         for (String key : request.keys()) {
             body.appendByte((byte) '\n').appendBytes(JsonBytes.object(json -> json.writeStringField("key", key)));
@@ -64,6 +65,6 @@ public final class ReservedPurgeCodec {
             end = ByteScan.indexOf(body, from, body.length, (byte) '\n');
             keys.add(rules.key(KEY.read(Arrays.copyOfRange(body, from, end)).text("key")));
         }
-        return new ReservedPurgeRequest(head.number("floor"), keys, head.flag("remove"));
+        return new ReservedPurgeRequest(head.number("floor"), keys, head.flag("remove"), PurgeCodec.exclusion(head));
     }
 }

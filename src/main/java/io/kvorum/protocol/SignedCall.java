@@ -98,6 +98,11 @@ public record SignedCall(ClusterSecret secret, Stamp stamp, String body, String 
         for (String name : InternalHeaders.SIGNED) {
             line(text, headers.apply(name));
         }
+        // The last release does not know this header, and never meets it.
+        String exclusions = headers.apply(InternalHeaders.EXCLUSIONS);
+        if (exclusions != null) {
+            line(text, exclusions);
+        }
         return text.toString();
     }
 

@@ -87,6 +87,15 @@ public interface ReplicationListener {
      */
     default void checkedOldFiles(long keptInDoubt) {}
 
+    /** Another member has been excluded, or has passed the check that ends its exclusion. */
+    default void exclusionChanged(String node, boolean isExcluded) {}
+
+    /** This node has compared its records with its fellow replicas, and now purges without the excluded member. */
+    default void purgingWithout(String node) {}
+
+    /** This node was excluded, and begins to check its files. The check reports like one of old files. */
+    default void checkingAfterExclusion() {}
+
     /** The type of a request. */
     enum Kind {
         READ,

@@ -64,7 +64,9 @@ public final class Receipts {
      * @param floorMillis the highest promise floor in that majority; older receipts may have been purged
      */
     public static Receipts of(Versioned found, long floorMillis) {
-        Receipts receipts = ReceiptsCodec.decode(found.last());
+        // A record from before a purge can carry the receipts of a round that was never chosen.
+        boolean mayBeStale = floorMillis > 0 && found.maxTimestamp().millis() <= floorMillis;
+        Receipts receipts = mayBeStale ? null : ReceiptsCodec.decode(found.last());
         if (receipts == null) {
             HybridTimestamp written = found.maxTimestamp();
             receipts = new Receipts(written.compareTo(found.promised()) < 0 ? written : found.promised(), written);

@@ -66,6 +66,7 @@ class MutantDocumentsTest {
                                 && !RetryMutants.ALL.contains(mutant)
                                 && !PromiseMutants.ALL.contains(mutant)
                                 && !ReservedPurgeMutants.ALL.contains(mutant)
+                                && !ExclusionMutants.ALL.contains(mutant)
                                 && !PurgeMutants.ALL.contains(mutant))
                         .toList());
         requireTable(FOLDER.resolve("watches.md"), WatchMutants.ALL);
@@ -81,7 +82,8 @@ class MutantDocumentsTest {
         requireTable(FOLDER.resolve("promises.md"), PromiseMutants.ALL);
         requireTable(
                 FOLDER.resolve("purges.md"),
-                Stream.concat(PurgeMutants.ALL.stream(), ReservedPurgeMutants.ALL.stream())
+                Stream.of(PurgeMutants.ALL, ReservedPurgeMutants.ALL, ExclusionMutants.ALL)
+                        .flatMap(List::stream)
                         .toList());
         requireTable(FOLDER.resolve("replication.md"), RepairMutants.ALL);
     }

@@ -25,6 +25,7 @@ final class Mutants {
                     RetryMutants.ALL,
                     ClientMutants.ALL,
                     ReservedPurgeMutants.ALL,
+                    ExclusionMutants.ALL,
                     ClockMutants.ALL,
                     VoterMutants.ALL,
                     WatchMutants.ALL,

@@ -136,7 +136,7 @@ final class PurgeMutants {
                             ROLLBACK + "files_from_a_single_node_cluster_are_checked_against_the_current_members",
                             "the cluster must have grown from one node"),
             Mutant.of("old-values-destroyed", "Values from old files are dropped without being saved.")
-                    .in("replication/quarantine/Quarantine.java", "if (!purged.isEmpty())", "if (false)")
+                    .in("replication/quarantine/Quarantine.java", "if (!toSave.isEmpty())", "if (false)")
                     .caughtByTest(
                             ROLLBACK + "purged_value_is_set_aside_although_the_others_have_restarted",
                             "no client reads that file"),

@@ -20,6 +20,7 @@ import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.cluster.Tuning;
 import io.kvorum.sim.cluster.Upgrade;
 import io.kvorum.sim.expiry.PurgeFinalChecks;
+import io.kvorum.sim.faults.Absence;
 import io.kvorum.sim.faults.Fault;
 import io.kvorum.sim.faults.FaultInjector;
 import io.kvorum.sim.faults.LargeCluster;
@@ -99,6 +100,9 @@ final class Simulation {
     private Rollback rollback;
     /** The plan for keeping members down during purges, or null if this variant has none. */
     private LastingDeaths deaths;
+    /** The plan for keeping a member away until it is excluded, or null if this variant has none. */
+    private Absence absence;
+
     /** Whether the founders have zones. If so, the workload waits until the cluster has enabled them. */
     private boolean hasZones;
 
@@ -236,6 +240,26 @@ final class Simulation {
         simulation.cluster.log(deaths::toString);
         deaths.prepare(simulation.cluster);
         return simulation.run(tuning.withAmpleMemory());
+    }
+
+    /** Runs a seed in which a member is excluded. Old files would make an acceptor forget its promises, so they meet only plain writes. */
+    static Report runExcluding(long seed, Tuning tuning, Consumer<String> log) {
+        Absence absence = Absence.draw(seed, settings(seed));
+        SimSettings settings = absence.settings();
+        Upgrade upgrade =
+                absence.twist() == Absence.Twist.UPGRADE ? Upgrade.early(settings) : Upgrade.completed(settings);
+        Simulation simulation = new Simulation(seed, settings, absence.faults(), upgrade, log);
+        simulation.absence = absence;
+        simulation.cluster.log(absence::toString);
+        if (absence.twist() != Absence.Twist.OLD_FILES) {
+            simulation.registerWorkload =
+                    new RegisterWorkload(simulation.cluster, absence.faults(), new Random(seed + 5));
+        }
+        Report report = simulation.run(tuning.withAmpleMemory());
+        if (report.coverage().times("purged without a member") > 0) {
+            report.coverage().count("seed that purged without a member");
+        }
+        return report;
     }
 
     private static List<Fault> purgeSafeFaults(long seed, SimSettings settings) {
@@ -484,6 +508,9 @@ final class Simulation {
         injector.scheduleUpgrades(upgrade.exchanges());
         if (rollback != null) {
             rollback.start(cluster, injector, new Random(seed + 7));
+        }
+        if (absence != null) {
+            absence.start(cluster, injector, new Random(seed + 7));
         }
         Runnable beforeHealing = deaths == null ? () -> {} : deaths.start(cluster, injector, new Random(seed + 7));
         cluster.futureBuildWriter().start();

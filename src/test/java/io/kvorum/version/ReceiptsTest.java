@@ -32,6 +32,16 @@ class ReceiptsTest {
     }
 
     @Test
+    void receipts_of_a_record_at_or_below_the_promise_floor_are_ignored() {
+        receipts.put(1, at(0), receipt(DOT, null));
+        Versioned state = receipts.attachTo(WRITTEN, 0);
+
+        assertThat(Receipts.of(state, NOW - 1).get(1, at(0))).isNotNull();
+        assertThat(Receipts.of(state, NOW).get(1, at(0))).isNull();
+        assertThat(Receipts.of(state, NOW).mayHaveForgotten(1, at(0))).isTrue();
+    }
+
+    @Test
     void every_write_keeps_its_receipt_or_counts_as_forgotten_within_the_limits() {
         Seeds.forEach(3, (random, number) -> {
             int clients = List.of(1, 20, 2_000).get(number % 3);

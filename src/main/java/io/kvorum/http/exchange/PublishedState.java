@@ -23,6 +23,9 @@ public interface PublishedState {
     /** Returns the protocol levels of this node and those that it knows of other nodes, or null until they are known. */
     Levels levels();
 
+    /** Reports that a call of the given node is being served. */
+    default void heardFrom(String node) {}
+
     /** Whether the node has found damage in its files, and has not salvaged them. */
     default boolean isDamaged() {
         return false;

@@ -65,10 +65,13 @@ final class CallerSync {
 
     private Future<Void> recordIncarnations(Exchange exchange, String caller, String incarnation, long deadlineNanos) {
         recordLevels(exchange, caller);
-        if (published.incarnations().agree(caller, incarnation, exchange.header(PeerHeaders.KNOWS))) {
+        String exclusions = exchange.header(PeerHeaders.EXCLUSIONS);
+        Incarnations known = published.incarnations();
+        if (known.agree(caller, incarnation, exchange.header(PeerHeaders.KNOWS))
+                && known.exclusions().agree(exclusions)) {
             return DONE;
         }
-        Hear message = new Hear(caller, incarnation, exchange.header(PeerHeaders.KNOWS));
+        Hear message = new Hear(caller, incarnation, exchange.header(PeerHeaders.KNOWS), exclusions);
         return bus.ask(message, exchange.busTimeoutMillis(deadlineNanos));
     }
 

@@ -19,6 +19,7 @@ final class PeerHeaders {
     static final CharSequence ADDRESS = HttpHeaders.createOptimized(InternalHeaders.ADDRESS);
     static final CharSequence INCARNATION = HttpHeaders.createOptimized(InternalHeaders.INCARNATION);
     static final CharSequence KNOWS = HttpHeaders.createOptimized(InternalHeaders.KNOWS);
+    static final CharSequence EXCLUSIONS = HttpHeaders.createOptimized(InternalHeaders.EXCLUSIONS);
     static final CharSequence LEVEL = HttpHeaders.createOptimized(InternalHeaders.LEVEL);
     static final CharSequence DEADLINE = HttpHeaders.createOptimized(InternalHeaders.DEADLINE);
 

@@ -5,6 +5,7 @@ import io.kvorum.bus.StatusMessages.ClusterStatus;
 import io.kvorum.bus.StatusMessages.MemberStatus;
 import io.kvorum.bus.StatusMessages.Tolerates;
 import io.kvorum.bus.StatusMessages.WithoutQuorum;
+import io.kvorum.cluster.Exclusions;
 import io.kvorum.cluster.Sickness;
 import io.kvorum.cluster.status.FuturePromises;
 import io.kvorum.cluster.status.NodeStatus;
@@ -31,13 +32,15 @@ final class StatusSummary {
     private final ClusterView view;
     private final List<MemberStatus> nodes;
     private final Map<String, String> zones;
+    private final Exclusions exclusions;
 
     /**
      * Creates a summary.
      *
      * @param nodes the statuses of the members and of the joining nodes
      */
-    StatusSummary(ClusterView view, List<MemberStatus> nodes) {
+    StatusSummary(ClusterView view, List<MemberStatus> nodes, Exclusions exclusions) {
+        this.exclusions = exclusions;
         this.view = view;
         this.nodes = nodes;
         this.zones = view.topology().namedZones(view.topology().nodeIds());
@@ -66,6 +69,11 @@ final class StatusSummary {
     private List<String> warnings(Layout layout, ClusterTasks tasks, long nowMillis) {
         List<String> warnings = new ArrayList<>(HealingWarnings.of(told(), nowMillis));
         warnings.addAll(NodeWarnings.of(told(), view.topology()::isMember));
+        warnings.addAll(NodeWarnings.excluded(
+                view.topology().memberIds().stream()
+                        .filter(exclusions::excludes)
+                        .toList(),
+                told().keySet()));
         warnings.addAll(PromiseWarnings.of(futurePromises()));
         SettingWarnings settings = new SettingWarnings(told());
         warnings.addAll(settings.differences());

@@ -149,6 +149,10 @@ public final class ClusterMeters {
                             .description("1 if the last call to this peer succeeded")
                             .tag("node", id)
                             .register(registry),
+                    Gauge.builder("kvorum.peer.excluded", () -> peers.isExcluded(id) ? 1 : 0)
+                            .description("1 while this member is excluded, and has yet to check its data")
+                            .tag("node", id)
+                            .register(registry),
                     Gauge.builder("kvorum.redelivery.waiting", () -> hintedHandoff.waiting(id))
                             .description("Hints waiting in memory for delivery to this peer")
                             .tag("node", id)

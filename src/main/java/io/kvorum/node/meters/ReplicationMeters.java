@@ -226,6 +226,30 @@ public final class ReplicationMeters implements ReplicationListener {
     }
 
     @Override
+    public void exclusionChanged(String node, boolean isExcluded) {
+        if (isExcluded) {
+            LOG.warn(
+                    "Node {} is excluded because it was unreachable for too long. It will check its data before it serves again",
+                    node);
+        } else {
+            LOG.info("Node {} has checked its data, and is no longer excluded", node);
+        }
+    }
+
+    @Override
+    public void purgingWithout(String node) {
+        LOG.info(
+                "Compared the records with the other replicas. Deleted and expired keys are now purged without {}",
+                node);
+    }
+
+    @Override
+    public void checkingAfterExclusion() {
+        LOG.warn(
+                "The other members have excluded this node. It will serve no requests until it has checked for keys that were deleted while it was away");
+    }
+
+    @Override
     public void cannotCheckOldFiles(Set<String> replicas) {
         LOG.error(
                 "Cannot tell whether some of this node's outdated values were deleted, because a former member never handed all"

@@ -114,6 +114,10 @@ public final class StorageMeters implements StorageListener {
         gauge("kvorum.keys", "Keys with a value, including expired values that have not been removed yet", keys);
     }
 
+    public void watchTombstones(LongSupplier records) {
+        gauge("kvorum.purge.waiting", "Records without a value that wait for a purge", records);
+    }
+
     public void watchHealing(Supplier<HealingStatus> healing) {
         gauge(
                 "kvorum.storage.damaged",

@@ -2,6 +2,7 @@ package io.kvorum.node.state;
 
 import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
+import io.kvorum.cluster.MemberSilences;
 import io.kvorum.cluster.NodeHealth;
 import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.status.FuturePromises;
@@ -14,6 +15,8 @@ import io.kvorum.replication.paxos.voters.VoterMonitor;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.storage.engine.WriteProgress;
 import io.kvorum.storage.quota.Quotas;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -29,6 +32,8 @@ public final class NodeView implements PublishedState {
     private final ReadGate readGate;
     private final ServingCheck serving;
     private final NodeHealth health;
+    private final MemberSilences silences = new MemberSilences();
+    private final Promise<Void> restartRequired = Promise.promise();
     private volatile Supplier<WriteProgress> store = () -> WriteProgress.IDLE;
     private volatile Supplier<Quotas> quotas = () -> Quotas.NONE;
     private volatile Supplier<FuturePromises> futurePromises = () -> FuturePromises.NONE;
@@ -67,6 +72,24 @@ public final class NodeView implements PublishedState {
 
     public NodeHealth health() {
         return health;
+    }
+
+    public MemberSilences silences() {
+        return silences;
+    }
+
+    @Override
+    public void heardFrom(String caller) {
+        silences.end(caller);
+    }
+
+    /** Asks the node's supervisor for a restart, after which the node checks its files as an excluded member. */
+    public void requireRestart() {
+        restartRequired.tryComplete();
+    }
+
+    public Future<Void> restartRequired() {
+        return restartRequired.future();
     }
 
     /**
@@ -139,7 +162,8 @@ public final class NodeView implements PublishedState {
 
     public OldFilesStatus oldFiles() {
         Incarnations known = incarnations;
-        return OldFilesStatus.of(known != null && known.isQuarantined(), setAside.get());
+        return OldFilesStatus.of(
+                known != null && (known.isQuarantined() || known.exclusions().excludes(node)), setAside.get());
     }
 
     /**

@@ -17,7 +17,8 @@ final class IncarnationFile {
     private final BooleanSupplier isConfirmed;
     private final UnaryOperator<Incarnations> markForNextStart;
 
-    private Incarnations incarnations;
+    /** Also read by metrics scrapes. */
+    private volatile Incarnations incarnations;
 
     /** Whether there are changes that no save has taken up, or whose save has failed. */
     private boolean unsaved;

@@ -2,6 +2,7 @@ package io.kvorum.replication.members;
 
 import io.kvorum.cluster.CleanupReports;
 import io.kvorum.cluster.CleanupReports.Report;
+import io.kvorum.cluster.Exclusion;
 import io.kvorum.cluster.Topology;
 import io.kvorum.replication.trust.Vouchers;
 import io.kvorum.ring.Placement;
@@ -28,9 +29,12 @@ public final class KeyHolders {
     private final Set<String> members;
 
     /** The nodes that may hold any key. */
-    private final Set<String> unbounded = new HashSet<>();
+    private final Set<String> unbounded;
 
-    private final List<Former> former = new ArrayList<>();
+    private final List<Former> former;
+
+    /** The exclusion whose member counts as no holder; null if there is none. */
+    private final Exclusion exclusion;
 
     /** Nodes that may hold the keys that this ring gives them. */
     private record Former(Ring ring, Set<String> nodes) {}
@@ -44,6 +48,9 @@ public final class KeyHolders {
         this.ring = ring;
         this.reports = reports;
         this.members = Set.copyOf(ring.nodes());
+        this.unbounded = new HashSet<>();
+        this.former = new ArrayList<>();
+        this.exclusion = null;
         Map<Report, Set<String>> byReport = new HashMap<>();
         Stream.concat(members.stream(), topology.departed().stream().filter(topology::mayStillHandOver))
                 .filter(id -> !members.contains(id)
@@ -67,6 +74,37 @@ public final class KeyHolders {
         });
     }
 
+    private KeyHolders(KeyHolders all, Exclusion exclusion) {
+        this.ring = all.ring;
+        this.reports = all.reports;
+        this.members = all.members;
+        this.unbounded = all.unbounded;
+        this.former = all.former;
+        this.exclusion = exclusion;
+    }
+
+    /** These holders without an excluded member. */
+    KeyHolders without(Exclusion exclusionOrNull) {
+        return exclusionOrNull == null ? this : new KeyHolders(this, exclusionOrNull);
+    }
+
+    /** The exclusion that a purge by these holders must name; null if they leave out no member. */
+    public Exclusion exclusion() {
+        return exclusion;
+    }
+
+    /** The key's replicas among the holders, in preference order. */
+    public List<String> replicas(String key) {
+        return exceptExcluded(ring.replicas(key).nodes());
+    }
+
+    /** Those of the members that are not excluded. */
+    public List<String> exceptExcluded(Collection<String> nodes) {
+        return exclusion == null
+                ? List.copyOf(nodes)
+                : nodes.stream().filter(node -> !node.equals(exclusion.node())).toList();
+    }
+
     /** The holders after a change. They reuse this instance's rings, which take long to build on an event loop. */
     KeyHolders after(Topology topology, Ring now, CleanupReports later) {
         return new KeyHolders(topology, now, later, former);
@@ -84,7 +122,7 @@ public final class KeyHolders {
                     .filter(earlier.nodes()::contains)
                     .forEach(holders::add);
         }
-        return members.containsAll(holders) ? holders : ring.nodes();
+        return exceptExcluded(members.containsAll(holders) ? holders : ring.nodes());
     }
 
     /** Whether any of these members may hold the key. */
@@ -95,9 +133,12 @@ public final class KeyHolders {
     /**
      * Whether any purge is possible without these members. They miss the advances of the other members' incarnations, so
      * they must be too few to vouch for old files. That has to hold under each member list that one of them may still
-     * have, and such a list includes all nodes that have stayed since the member's report.
+     * have, and such a list includes all nodes that have stayed since the member's report. An excluded member needs no such proof while it is the only silent one.
      */
     public boolean canDoWithout(Collection<String> silent) {
+        if (exceptExcluded(silent).isEmpty()) {
+            return true;
+        }
         int[] listSizes = silent.stream()
                 .mapToInt(id -> reports.of(id).stayed().size())
                 .sorted()

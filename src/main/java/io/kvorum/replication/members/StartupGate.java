@@ -55,6 +55,9 @@ public final class StartupGate {
         if (!open) {
             throw new KvorumException(FailureCode.NOT_READY, "The node is starting or stopping");
         }
+        if (incarnationMonitor.isExcluded()) {
+            throw excluded();
+        }
     }
 
     /** Whether the gate has yet to open. Callable from any thread. */
@@ -95,7 +98,17 @@ public final class StartupGate {
                                 + " list with another node")));
     }
 
+    private static KvorumException excluded() {
+        return new KvorumException(
+                FailureCode.NOT_READY,
+                "The node is checking for keys that were deleted while it was away. Use another node");
+    }
+
     private Future<Void> ended() {
+        if (incarnationMonitor.isExcluded()) {
+            return Future.failedFuture(excluded());
+        }
+        incarnationMonitor.beginsToWrite();
         settleActor();
         over = true;
         return Future.succeededFuture();

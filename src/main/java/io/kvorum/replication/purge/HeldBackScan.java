@@ -53,7 +53,7 @@ final class HeldBackScan {
     private Future<Long> measure() {
         List<String> members = host.members().membership().ring().nodes();
         Set<String> down = PurgePermit.down(members, ports);
-        if (down.isEmpty() || !members.contains(settings.self())) {
+        if (host.formerReplicas().holders().exceptExcluded(down).isEmpty() || !members.contains(settings.self())) {
             bytes = 0;
             return Future.succeededFuture(EVERY_MILLIS);
         }

@@ -2,7 +2,6 @@ package io.kvorum.replication.purge;
 
 import io.kvorum.replication.members.KeyHolders;
 import io.kvorum.replication.walk.PacedWalk;
-import io.kvorum.ring.Ring;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -77,12 +76,12 @@ final class PurgeAnswers<T> {
 
     /**
      * The number of keys whose removal counts for this node. Several nodes may purge a key at once, so the key counts
-     * for the node whose request removed it from its first replica.
+     * for the node whose request removed it from its first replica that was asked.
      */
-    int removed(Ring ring) {
+    int removed(KeyHolders holders) {
         return (int) asked.stream()
                 .filter(item -> granted.getOrDefault(
-                                ring.replicas(keyOf.apply(item)).nodes().get(0), Set.of())
+                                holders.replicas(keyOf.apply(item)).get(0), Set.of())
                         .contains(item))
                 .count();
     }

@@ -1,5 +1,6 @@
 package io.kvorum.replication.purge;
 
+import io.kvorum.cluster.Exclusion;
 import io.kvorum.version.RecordDigest;
 import java.util.List;
 
@@ -10,8 +11,9 @@ import java.util.List;
  *
  * @param remove whether to remove the tombstones. If true, the response says which ones this request removed. If false,
  *     it says for which keys the member holds nothing else, neither on disk nor waiting to be written
+ * @param without the exclusion whose member the purge does not ask; null if it asks all holders
  */
-public record PurgeRequest(List<Tombstone> tombstones, boolean remove) {
+public record PurgeRequest(List<Tombstone> tombstones, boolean remove, Exclusion without) {
     /**
      * The identity of one tombstone.
      *
@@ -22,5 +24,13 @@ public record PurgeRequest(List<Tombstone> tombstones, boolean remove) {
 
     public PurgeRequest {
         tombstones = List.copyOf(tombstones);
+    }
+
+    public PurgeRequest(List<Tombstone> tombstones, boolean remove) {
+        this(tombstones, remove, null);
+    }
+
+    List<String> keys() {
+        return tombstones.stream().map(Tombstone::key).toList();
     }
 }

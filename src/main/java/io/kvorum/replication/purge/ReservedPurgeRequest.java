@@ -1,5 +1,6 @@
 package io.kvorum.replication.purge;
 
+import io.kvorum.cluster.Exclusion;
 import java.util.List;
 
 /**
@@ -10,9 +11,14 @@ import java.util.List;
  *     removed
  * @param remove whether to remove the keys. If true, the response says which keys this request removed. If false, it
  *     says which keys may be removed
+ * @param without the exclusion whose member the purge does not ask; null if it asks all holders
  */
-public record ReservedPurgeRequest(long floorMillis, List<String> keys, boolean remove) {
+public record ReservedPurgeRequest(long floorMillis, List<String> keys, boolean remove, Exclusion without) {
     public ReservedPurgeRequest {
         keys = List.copyOf(keys);
+    }
+
+    public ReservedPurgeRequest(long floorMillis, List<String> keys, boolean remove) {
+        this(floorMillis, keys, remove, null);
     }
 }

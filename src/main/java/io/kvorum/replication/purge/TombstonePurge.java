@@ -99,9 +99,9 @@ public final class TombstonePurge {
     /** Yields the pause before the next scan. */
     private Future<Long> scanDue() {
         long deletedBefore = ports.clock().wallMillis() - settings.retention().keepMillis();
-        Ring ring = layout.get().ring();
+        KeyHolders all = holders.get();
         int turn = walks++;
-        Visit visit = new Visit(settings.retention(), permit(), key -> hasTurn(ring, key, turn));
+        Visit visit = new Visit(settings.retention(), permit(), key -> hasTurn(all, key, turn));
         return new PacedWalk(context, tombstones.apply(deletedBefore), visit, pace(pauseMillis(false)))
                 .run()
                 .map(whole -> walked(visit));
@@ -111,8 +111,8 @@ public final class TombstonePurge {
      * Whether this node handles the key in this scan. A key's replicas take turns, so that they do not all request the
      * same purge, and each eventually reaches the tombstones that the others lack.
      */
-    private boolean hasTurn(Ring ring, String key, int turn) {
-        List<String> replicas = ring.replicas(key).nodes();
+    private boolean hasTurn(KeyHolders all, String key, int turn) {
+        List<String> replicas = all.replicas(key);
         return !replicas.isEmpty() && replicas.get(turn % replicas.size()).equals(settings.self());
     }
 
@@ -198,7 +198,7 @@ public final class TombstonePurge {
             }
             part.removed();
             return ask(agreed, true, of, part).onSuccess(answers -> {
-                int gone = answers.removed(by);
+                int gone = answers.removed(of);
                 removed += gone;
                 ports.listener().purged(gone);
             });
@@ -208,7 +208,10 @@ public final class TombstonePurge {
                 List<Tombstone> all, boolean remove, KeyHolders of, PacedWalk.Part part) {
             long until = ports.nanosIn(settings.peerTimeoutMillis());
             return new PurgeAnswers<>(all, Tombstone::key)
-                    .collect(of, part, (node, its) -> nodes.purge(node, new PurgeRequest(its, remove), until));
+                    .collect(
+                            of,
+                            part,
+                            (node, its) -> nodes.purge(node, new PurgeRequest(its, remove, of.exclusion()), until));
         }
 
         @Override

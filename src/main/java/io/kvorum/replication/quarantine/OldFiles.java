@@ -11,6 +11,7 @@ import io.kvorum.replication.Subsystem;
 import io.kvorum.replication.digest.Differences;
 import io.kvorum.replication.members.FormerReplicas;
 import io.kvorum.replication.members.Members;
+import io.kvorum.replication.members.OpenExclusion;
 import io.kvorum.replication.transfer.RangeTransfer;
 import io.kvorum.replication.trust.Duty;
 import io.kvorum.replication.walk.RecordWalk;
@@ -19,6 +20,7 @@ import io.kvorum.storage.metadata.PurgeHorizon;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** The entry to this package: lets members recognize this node's old files, and checks such files for purged values. */
@@ -30,6 +32,7 @@ public final class OldFiles implements Subsystem {
     private final PurgeConditions conditions;
     private final IncarnationAdvance advance;
     private final Quarantine quarantine;
+    private final ExclusionMonitor exclusions;
 
     /** The calls to other members that the check needs. */
     public interface Nodes {
@@ -70,14 +73,20 @@ public final class OldFiles implements Subsystem {
         Future<Void> setAside(List<Record> records);
     }
 
-    /** The other parts of the node that this package uses. */
+    /**
+     * The other parts of the node that this package uses.
+     *
+     * @param missed told of each member that may lack records for which no hint exists
+     */
     public record Host(
             Members members,
             FormerReplicas formerReplicas,
             RangeTransfer transfer,
             Storage storage,
             Nodes peers,
-            Differences.Ports digests) {}
+            Differences.Ports digests,
+            OpenExclusion exclusion,
+            Consumer<String> missed) {}
 
     public OldFiles(BackgroundContext context, Host host) {
         this.settings = context.settings();
@@ -87,6 +96,7 @@ public final class OldFiles implements Subsystem {
         conditions = new PurgeConditions(settings.self(), host, statuses);
         advance = new IncarnationAdvance(context, host, statuses);
         quarantine = new Quarantine(context, host, statuses, conditions);
+        exclusions = new ExclusionMonitor(context, host, statuses);
     }
 
     @Override
@@ -94,6 +104,15 @@ public final class OldFiles implements Subsystem {
         advance.start();
         statuses.start();
         quarantine.start();
+    }
+
+    @Override
+    public void tick() {
+        exclusions.tick();
+    }
+
+    public ExclusionMonitor exclusions() {
+        return exclusions;
     }
 
     /** Serves {@link Nodes#received}. Fails while this node's files may be old. */

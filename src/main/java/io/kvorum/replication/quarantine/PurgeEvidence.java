@@ -23,7 +23,7 @@ import java.util.TreeSet;
 final class PurgeEvidence {
     private final PurgeHorizon ownHorizon;
     private final ConflictPolicy policy;
-    private final int witnessesNeeded;
+    private int witnessesNeeded;
     private final List<PurgeHorizon> horizons = new ArrayList<>();
     private final List<Sibling> theirValues = new ArrayList<>();
     private final Set<String> awaited = new TreeSet<>();
@@ -64,6 +64,15 @@ final class PurgeEvidence {
         this.policy = policy;
         // A client may ask for a majority where the configured W is higher.
         this.witnessesNeeded = Math.min(spec.n() - Math.min(spec.w(), spec.majority()) + 1, otherReplicas);
+    }
+
+    /** Lets one witness fewer decide, because each holds the writes that only the excluded node and one other acknowledged. */
+    void trustComparedWitnesses(QuorumSpec spec) {
+        witnessesNeeded = comparedWitnessesNeeded(spec);
+    }
+
+    static int comparedWitnessesNeeded(QuorumSpec spec) {
+        return Math.max(1, spec.n() - spec.majority());
     }
 
     /** Adds the response of a witness, which holds the given record or none. */

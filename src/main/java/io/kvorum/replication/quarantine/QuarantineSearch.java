@@ -171,7 +171,7 @@ final class QuarantineSearch {
     }
 
     /** Whether a node would answer a fetch of any of its keys, in which case its copy of a value disproves a purge. */
-    private static boolean servesItsKeys(PurgeStatus status) {
+    static boolean servesItsKeys(PurgeStatus status) {
         return status.state() == State.COMPLETE
                 || (status.state() == State.UNVERIFIED && status.awaited().isEmpty());
     }

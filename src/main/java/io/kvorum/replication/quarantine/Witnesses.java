@@ -27,7 +27,7 @@ record Witnesses(String self, Collection<String> members, Map<String, PurgeStatu
     /** The role of a replica before it is asked about any key. */
     Role of(String node) {
         PurgeStatus status = statuses.get(node);
-        if (status == null || status.state() == State.UNVERIFIED) {
+        if (status == null || status.state() == State.UNVERIFIED || status.state() == State.EXCLUDED) {
             return Role.AWAITED;
         }
         return status.state() == State.QUARANTINED ? Role.ABSTAINS : Role.WITNESS;

@@ -37,6 +37,17 @@ public final class NodeWarnings {
         return warnings;
     }
 
+    /** The warnings about excluded members, given the nodes that responded. The task of a returned member shows its progress. */
+    public static List<String> excluded(List<String> members, Set<String> responding) {
+        return members.stream()
+                .map(
+                        id -> id + " is excluded because it was unreachable for too long. "
+                                + (responding.contains(id)
+                                        ? "It is back, and serves again once it has checked its data."
+                                        : "Deleted and expired keys are purged without it, and it will check its data when it returns."))
+                .toList();
+    }
+
     /** The warning about tombstones that members hold back. It ends with their return, although the figures lag. */
     private static Optional<String> heldBack(Map<String, NodeStatus> statuses, Predicate<String> isMember) {
         Set<String> down = new TreeSet<>();

@@ -21,9 +21,12 @@ import io.kvorum.ring.Ring;
 import io.kvorum.ring.RingMembers;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -84,6 +87,27 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
             TransferListener listener,
             Function<Member, Differences.Ports> digests,
             CopyPositionsFile positions) {
+        Ports reportingFailures(Consumer<Throwable> whenFailed) {
+            return new Ports(
+                    store,
+                    (from, request, cursor) -> source.next(from, request, cursor)
+                            .onFailure(whenFailed::accept)
+                            .onSuccess(page -> {
+                                if (page.isIncomplete()) {
+                                    whenFailed.accept(new IllegalStateException(
+                                            "Node " + from.id() + " lacks some of its records"));
+                                }
+                            }),
+                    records -> merge.apply(records).onFailure(whenFailed::accept),
+                    inheritHorizon,
+                    hasNeverRun,
+                    renewActor,
+                    backoff,
+                    listener,
+                    digests,
+                    positions);
+        }
+
         Ports withMerge(Function<List<Record>, Future<Void>> other) {
             return new Ports(
                     store,
@@ -127,6 +151,34 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
     /** The ports, which the copies of a move share. */
     public Ports ports() {
         return ports;
+    }
+
+    /**
+     * Fetches what the given members hold in some of this node's ranges and this node lacks, while it keeps serving them.
+     * Completes when every one of those members has delivered all its records there.
+     *
+     * @param whenFailed told of each page that could not be fetched or stored, or is incomplete. The pull retries until the scope closes
+     */
+    public Future<Void> fetchMissing(
+            Scope parent, TaskKind kind, KeyRanges ranges, Collection<String> from, Consumer<Throwable> whenFailed) {
+        return parent.inChild(scope -> {
+            TransferProgress shared = new TransferProgress(context.in(scope), kind, currentRing::rangesOf, ports);
+            shared.want(ranges, ranges);
+            Ports reporting = ports.reportingFailures(whenFailed);
+            List<Future<Void>> pulls = new ArrayList<>();
+            for (Member source : current.members()) {
+                KeyRanges held = currentRing.rangesOf(source.id()).within(ranges);
+                if (from.contains(source.id()) && !source.id().equals(settings.self()) && !held.isEmpty()) {
+                    TransferRequest request = new TransferRequest(
+                            settings.self(), currentRing.members(), RingMembers.NONE, current.epoch(), held);
+                    TransferRun.Sources one =
+                            new TransferRun.Sources(new TransferRun.Wanted(request, held, shared), List.of(source), 1);
+                    pulls.add(Future.future(
+                            done -> new TransferRun(scope, one, reporting, this::member, done::complete).start()));
+                }
+            }
+            return Future.all(pulls).mapEmpty();
+        });
     }
 
     private Member member(String id) {

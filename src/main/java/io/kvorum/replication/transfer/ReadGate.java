@@ -175,6 +175,12 @@ public final class ReadGate {
         return duty.extentIn(state.trust) == Duty.Extent.ALL;
     }
 
+    /** Whether this node trusts its files enough to serve reads of at least some keys. */
+    public boolean servesAnyKey() {
+        State now = state;
+        return now.trust.isConfirmed() || !now.vouched.isEmpty();
+    }
+
     /** Whether reads of at least some keys are refused. */
     public boolean isClosed() {
         State now = state;

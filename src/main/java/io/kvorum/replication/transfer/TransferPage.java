@@ -77,6 +77,12 @@ public record TransferPage(
         return new TransferPage(records, cursor, total, state, offer, unreadable, millis);
     }
 
+    /** Whether this page or offer shows that the source cannot deliver all that it should. */
+    boolean isIncomplete() {
+        State ofSource = offer == null ? state : offer.state();
+        return !unreadable.isEmpty() || (ofSource != null && ofSource != State.WHOLE);
+    }
+
     /** The size of the records as lines. */
     long bytes() {
         return records.stream().mapToLong(record -> record.line().length).sum();

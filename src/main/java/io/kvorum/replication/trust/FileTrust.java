@@ -47,6 +47,15 @@ public sealed interface FileTrust {
         }
     }
 
+    /** The members may have purged without this node. Its files are its latest, so the check can take shortcuts. */
+    record CheckingAfterExclusion(boolean awaitsMembers) implements FileTrust {
+
+        @Override
+        public FileTrust heardEnough() {
+            return new CheckingAfterExclusion(false);
+        }
+    }
+
     /** The files need no check, and this node knows whether it still holds what it once acknowledged. */
     record Confirmed() implements FileTrust {
         @Override
@@ -85,6 +94,11 @@ public sealed interface FileTrust {
         return new CheckingOldFiles(awaitsMembers());
     }
 
+    /** The state once this node knows that it is excluded. Any other doubt about the files calls for the full check. */
+    default FileTrust excluded() {
+        return needsCheckAfterRestart() ? foundOld() : new CheckingAfterExclusion(awaitsMembers());
+    }
+
     /** The state once the check has ended. */
     default FileTrust checked() {
         Invariant.check(isChecking(), "a running check of the files", this);
@@ -100,7 +114,14 @@ public sealed interface FileTrust {
     }
 
     default boolean isChecking() {
-        return this instanceof CheckingAsPrecaution || this instanceof CheckingOldFiles;
+        return this instanceof CheckingAsPrecaution
+                || this instanceof CheckingOldFiles
+                || this instanceof CheckingAfterExclusion;
+    }
+
+    /** Whether a check runs that an exclusion alone does not explain. */
+    default boolean isCheckingInFull() {
+        return isChecking() && !(this instanceof CheckingAfterExclusion);
     }
 
     default boolean isConfirmed() {
@@ -109,6 +130,6 @@ public sealed interface FileTrust {
 
     /** Whether the disk must mark the files for a check, in case this node stops in this state. */
     default boolean needsCheckAfterRestart() {
-        return isChecking() || (this instanceof AwaitingMembers awaiting && awaiting.listIsLater());
+        return isCheckingInFull() || (this instanceof AwaitingMembers awaiting && awaiting.listIsLater());
     }
 }

@@ -553,7 +553,7 @@ class InternalRoutesTest {
                 "1-1-00000000000000cc");
 
         assertThat(answer.header("X-Kvorum-Life")).isEqualTo("1-2-00000000000000aa");
-        assertThat(api.asked).contains(new Hear("node2", "1-3-00000000000000bb", "1-1-00000000000000cc"));
+        assertThat(api.asked).contains(new Hear("node2", "1-3-00000000000000bb", "1-1-00000000000000cc", null));
     }
 
     @Test

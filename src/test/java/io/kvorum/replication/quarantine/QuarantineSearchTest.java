@@ -17,7 +17,7 @@ class QuarantineSearchTest {
         Differences.Ports computing =
                 new Differences.Ports("node1", (node, buckets) -> Future.succeededFuture(), null, 0);
         Scope scope = new Scope(time.scheduler());
-        OldFiles.Host host = new OldFiles.Host(null, null, null, null, null, computing);
+        OldFiles.Host host = new OldFiles.Host(null, null, null, null, null, computing, null, null);
         QuarantineSearch search = new QuarantineSearch(scope, "node1", host, null, null, () -> reports++);
 
         search.next();

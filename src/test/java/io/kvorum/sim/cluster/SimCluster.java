@@ -461,6 +461,11 @@ public final class SimCluster implements SimWire.WireSpy {
         return next.own().follows(Incarnation.parse(known)) && !next.isBehind(Incarnation.parse(known));
     }
 
+    /** Records that the node was excluded. It then counts as a lost disk for the writes that no majority has acknowledged. */
+    void recordExclusion(String id) {
+        history.lostDisk(id, checkedQuorum().majority());
+    }
+
     /** Records that the node has learned from a peer that it lost data. */
     void recordLossDetected(String id) {
         undetectedLosses.remove(id);
@@ -588,6 +593,14 @@ public final class SimCluster implements SimWire.WireSpy {
                     .values()
                     .forEach(value ->
                             history.setAside(record.key(), value.value().asText())));
+        }
+        if ((message instanceof StorageMessages.Purge plain
+                        && plain.request().remove()
+                        && plain.request().without() != null)
+                || (message instanceof StorageMessages.PurgeReserved reserved
+                        && reserved.request().remove()
+                        && reserved.request().without() != null)) {
+            coverage.count("purged without a member");
         }
         if (message instanceof StorageMessages.RemoveNext) {
             coverage.count("bulk removal");

@@ -29,6 +29,7 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
     private boolean awaitsOperator;
 
     private Runnable onDroppedBatch = () -> {};
+    private Runnable onCheckAfterExclusion = () -> {};
 
     private final Promise<String> damage = Promise.promise();
 
@@ -55,6 +56,10 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
 
     void onDroppedBatch(Runnable observer) {
         onDroppedBatch = observer;
+    }
+
+    void onCheckAfterExclusion(Runnable observer) {
+        onCheckAfterExclusion = observer;
     }
 
     /** Counts an event without changing the trace. */
@@ -232,6 +237,19 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
         log.accept(() -> node + ": cannot check its old files, because " + replicas + " miss a source");
         recordEvent("old files wait for the operator");
         awaitsOperator = true;
+    }
+
+    @Override
+    public void purgingWithout(String member) {
+        log.accept(() -> node + ": purges without " + member);
+        recordEvent("compared without a member");
+    }
+
+    @Override
+    public void checkingAfterExclusion() {
+        log.accept(() -> node + ": was excluded");
+        recordEvent("check after an exclusion");
+        onCheckAfterExclusion.run();
     }
 
     boolean awaitsOperator() {

@@ -224,6 +224,7 @@ public final class SimNode {
                 cluster::log,
                 cause -> onFatal(incarnation, cause),
                 () -> cluster.recordLossDetected(id));
+        listener.onCheckAfterExclusion(() -> cluster.recordExclusion(id));
         EngineType engine = memoryOverride == null ? cluster.tuning().engine(random) : EngineType.MEMORY;
         SimStoreThread storeThread =
                 engine == EngineType.DISK ? new SimStoreThread(loop, random, cluster.coverage()) : null;
@@ -358,6 +359,8 @@ public final class SimNode {
 
     private void onStarted() {
         cluster.trace("up", id);
+        SimLoop incarnation = loop;
+        process.restartRequired().onSuccess(now -> incarnation.enqueue(this::restartAfterExclusion));
         startFailure = null;
         if (mustRefuseToStart && !salvageNext) {
             cluster.reportViolation(
@@ -368,6 +371,22 @@ public final class SimNode {
         damaged = false;
         mustRefuseToStart = false;
         salvageNext = false;
+    }
+
+    /** Does the work of a real node's {@code Supervisor}. */
+    private void restartAfterExclusion() {
+        if (!process.isUp()) {
+            return;
+        }
+        cluster.coverage().count("restarted after an exclusion");
+        SimLoop incarnation = loop;
+        process.stop()
+                .onComplete(stopped -> incarnation.enqueue(() -> {
+                    kill();
+                    if (autoRestart) {
+                        start();
+                    }
+                }));
     }
 
     private StorageSettings storageSettings(ConflictSetting conflicts, boolean salvage) {

@@ -294,6 +294,10 @@ public final class SimProcess {
         return healing;
     }
 
+    Future<Void> restartRequired() {
+        return view.restartRequired();
+    }
+
     public HealingStatus healingStatus() {
         return view.healing();
     }

@@ -172,6 +172,29 @@ public record SimSettings(
         return with(otherNodes, otherSpare, otherOperations, thinkMillis, keepSeconds, endingPercent);
     }
 
+    /** Returns a copy with another N, W and R. */
+    public SimSettings withQuorum(QuorumSpec other) {
+        return new SimSettings(
+                nodes,
+                spare,
+                other,
+                policy,
+                repair,
+                vnodes,
+                segmentBytes,
+                batchRecords,
+                hintRecords,
+                siblings,
+                snapshotMillis,
+                peerTimeoutMillis,
+                clients,
+                operations,
+                coldKeys,
+                thinkMillis,
+                keepSeconds,
+                endingPercent);
+    }
+
     /** Returns a copy for a large cluster. Few tokens keep the run cheap, and hints are in effect limited only by memory. */
     public SimSettings large(int otherNodes) {
         return new SimSettings(

@@ -171,7 +171,10 @@ class BusyPurgeSchedulesTest {
 
     @Test
     void nodes_say_how_long_they_last_without_a_replica_and_purge_once_it_is_removed() {
-        script = new PurgeScript(EngineType.MEMORY, new MemorySettings(1 << 20, 1 << 20, 0, 0, 2_048), SETTINGS);
+        script = new PurgeScript(
+                EngineType.MEMORY,
+                new MemorySettings(1 << 20, 1 << 20, 0, 0, 2_048),
+                PurgeScript.withoutExclusions(SETTINGS));
         script.c.disableAutoRestart();
         script.c.kill();
 

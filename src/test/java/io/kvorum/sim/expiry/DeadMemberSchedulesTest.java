@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A cluster of six keeps purging tombstones while one member is dead, and that member resurrects nothing when it
- * returns.
+ * returns. The cluster is held at a level that excludes nobody, as when a second member is down.
  */
 @Tag("long")
 class DeadMemberSchedulesTest {
@@ -41,7 +41,7 @@ class DeadMemberSchedulesTest {
     private SimNode victim;
 
     private void bootstrap(String settings) {
-        script = new PurgeScript(EngineType.MEMORY, Tuning.AMPLE_MEMORY, 6, 2, settings);
+        script = new PurgeScript(EngineType.MEMORY, Tuning.AMPLE_MEMORY, 6, 2, PurgeScript.withoutExclusions(settings));
         victim = script.cluster.node("node6");
         script.awaitCleanupReports();
     }

@@ -125,7 +125,7 @@ class PurgeSchedulesTest {
 
     @Test
     void refusal_names_the_member_that_prevents_the_purge() {
-        PurgeScript script = new PurgeScript(EngineType.MEMORY, SMALL_MEMORY, TEN_DAYS);
+        PurgeScript script = new PurgeScript(EngineType.MEMORY, SMALL_MEMORY, PurgeScript.withoutExclusions(TEN_DAYS));
         script.c.kill();
         fill(script);
         script.advanceSeconds(40);

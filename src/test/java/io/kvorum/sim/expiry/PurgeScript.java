@@ -21,6 +21,7 @@ import io.kvorum.storage.EngineType;
 import io.kvorum.storage.table.MemorySettings;
 import io.kvorum.testing.Requests;
 import io.kvorum.version.Expiry;
+import io.kvorum.version.Level;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -89,6 +90,13 @@ final class PurgeScript {
 
     PurgeScript(EngineType engine, String settings) {
         this(engine, Tuning.AMPLE_MEMORY, settings);
+    }
+
+    /** These settings at a level that excludes nobody, so that a dead member holds back purges as it does beside a second one. */
+    static String withoutExclusions(String settings) {
+        return new JsonObject(settings.replace('\'', '"'))
+                .put("cluster", JsonObject.of("maxLevel", Level.OLDEST.number()))
+                .encode();
     }
 
     static RequestOptions ttl(RequestOptions options, long seconds) {

@@ -127,7 +127,8 @@ class ReservedPurgeSchedulesTest {
 
         script.advance(5_000 + 2 * SimSettings.MAX_SKEW_MILLIS - 1_000);
         assertThat(script.stateAt(a)).isEqualTo(written);
-        script.advance(2 * PURGED_MILLIS);
+        // One sweep later, and before the dead member is excluded.
+        script.advance(11_000);
 
         assertThat(List.of(script.stateAt(a), script.stateAt(b))).containsOnly(ReservedKeys.withoutValue(written));
         assertThat(script.stateAt(a).values()).isEmpty();

@@ -1,0 +1,175 @@
+package io.kvorum.replication.quarantine;
+
+import io.kvorum.cluster.Exclusion;
+import io.kvorum.cluster.Exclusions;
+import io.kvorum.cluster.Topology;
+import io.kvorum.replication.BackgroundContext;
+import io.kvorum.replication.Scope;
+import io.kvorum.replication.TopologyListener;
+import io.kvorum.replication.members.IncarnationMonitor;
+import io.kvorum.replication.members.OpenExclusion;
+import io.kvorum.replication.task.TaskKind;
+import io.kvorum.ring.KeyRanges;
+import io.kvorum.ring.Ring;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Excludes a member that all others have found silent, and prepares the purges without it.
+ *
+ * <p>An acknowledged write may be on only one of the live replicas and the silent one. So once all live members have
+ * opened the same exclusion, each fetches what its fellow replicas hold. It then has every acknowledged write, and can
+ * later tell the returning member by itself which values were purged. Used on the coordinator's loop.
+ */
+public final class ExclusionMonitor implements TopologyListener {
+
+    private final BackgroundContext context;
+    private final String self;
+    private final OldFiles.Host host;
+    private final IncarnationMonitor incarnationMonitor;
+    private final OpenExclusion exclusion;
+    private final PurgeStatuses statuses;
+    private Future<?> round = Future.succeededFuture();
+
+    /** The latest exclusion for which a comparison has begun; null before the first. */
+    private Exclusion comparedFor;
+
+    /** The lifetime of that comparison. */
+    private Scope comparing;
+
+    /** The keys that it is fetching. */
+    private KeyRanges fetching = KeyRanges.NONE;
+
+    ExclusionMonitor(BackgroundContext context, OldFiles.Host host, PurgeStatuses statuses) {
+        this.context = context;
+        this.self = context.settings().self();
+        this.host = host;
+        this.incarnationMonitor = host.members().incarnationMonitor();
+        this.exclusion = host.exclusion();
+        this.statuses = statuses;
+        this.comparing = context.scope().child();
+        incarnationMonitor.onExclusionsHeard(this::heard);
+    }
+
+    /**
+     * Whether this node may agree to a purge of these keys.
+     *
+     * @param withoutOrNull the exclusion that the purge names
+     */
+    public boolean allowsPurge(Exclusion withoutOrNull, List<String> keys) {
+        // A value that is being fetched would undo the purge of its key.
+        return (withoutOrNull == null || withoutOrNull.equals(exclusion.inForce()))
+                && keys.stream().noneMatch(fetching::contains);
+    }
+
+    void tick() {
+        Topology topology = host.members().membership().topology();
+        topology.memberIds().stream()
+                .filter(node -> !context.ports().replicas().isUp(node))
+                .forEach(exclusion::noteDown);
+        Exclusion opened = exclusion.opened();
+        if (opened == null || !opened.equals(comparedFor)) {
+            comparing.close();
+        }
+        String silent = exclusion.silent();
+        if (silent != null && round.isComplete()) {
+            round = context.scope()
+                    .guard(incarnationMonitor.requireSaved().compose(saved -> statuses.ofOthers()))
+                    .onSuccess(others -> {
+                        if (silent.equals(exclusion.silent()) && Objects.equals(opened, exclusion.opened())) {
+                            step(silent, opened, others);
+                        }
+                    });
+        }
+    }
+
+    private void step(String silent, Exclusion openedOrNull, Map<String, PurgeStatus> others) {
+        List<String> live = host.members().membership().topology().memberIds().stream()
+                .filter(node -> !node.equals(silent))
+                .toList();
+        if (!live.stream().allMatch(node -> node.equals(self) || others.containsKey(node))) {
+            return;
+        }
+        boolean areAllReady = others.values().stream().allMatch(status -> silent.equals(status.silent()));
+        if (openedOrNull == null) {
+            if (areAllReady && live.get(0).equals(self)) {
+                propose(silent);
+            }
+        } else if (!areAllReady || !others.values().stream().allMatch(status -> hasOpened(status, openedOrNull))) {
+            exclusion.close();
+        } else if (!openedOrNull.equals(comparedFor)) {
+            compare(openedOrNull, live);
+        }
+    }
+
+    private static boolean hasOpened(PurgeStatus status, Exclusion opened) {
+        return status.isOpen() && status.exclusions().of(opened.node()).number() == opened.number();
+    }
+
+    private void propose(String silent) {
+        Exclusions before = incarnationMonitor.exclusions();
+        incarnationMonitor.changeExclusions(
+                before.withNumber(silent, before.of(silent).number() + 1));
+        heard(before);
+    }
+
+    private void heard(Exclusions before) {
+        Exclusions now = incarnationMonitor.exclusions();
+        if (host.transfer().isRebuilding()
+                || !host.members().membership().topology().isMember(self)) {
+            incarnationMonitor.changeExclusions(now.forgetting());
+        }
+        for (String node : now.nodes()) {
+            long number = now.of(node).number();
+            if (number > before.of(node).number() && node.equals(exclusion.silent())) {
+                exclusion.open(new Exclusion(node, number));
+            }
+            if (now.excludes(node) != before.excludes(node)) {
+                context.ports().listener().exclusionChanged(node, now.excludes(node));
+                host.missed().accept(node);
+            }
+        }
+    }
+
+    private void compare(Exclusion opened, List<String> live) {
+        Ring ring = host.members().membership().ring();
+        comparedFor = opened;
+        comparing = comparing.renew();
+        Scope scope = comparing;
+        fetching = ring.rangesOf(self).within(ring.rangesOf(opened.node()));
+        scope.onClose(() -> fetching = KeyRanges.NONE);
+        host.transfer()
+                .fetchMissing(scope, TaskKind.ANTI_ENTROPY, fetching, live, failure -> {})
+                .onSuccess(fetched -> storeComparison(opened, scope));
+    }
+
+    private void storeComparison(Exclusion opened, Scope scope) {
+        if (!opened.equals(exclusion.opened())) {
+            return;
+        }
+        incarnationMonitor.changeExclusions(
+                incarnationMonitor.exclusions().withCompared(opened.node(), opened.number()));
+        scope.guard(incarnationMonitor.requireSaved()).onComplete(saved -> {
+            scope.close();
+            if (!opened.equals(exclusion.opened())) {
+                return;
+            }
+            if (saved.succeeded()) {
+                exclusion.compared();
+                context.ports().listener().purgingWithout(opened.node());
+            } else {
+                exclusion.close();
+            }
+        });
+    }
+
+    @Override
+    public void changed(Topology after, Ring before, Ring now) {
+        if (!before.members().equals(now.members()) || !before.placement().equals(now.placement())) {
+            exclusion.close();
+            incarnationMonitor.changeExclusions(incarnationMonitor.exclusions().forgetting());
+        }
+    }
+}
