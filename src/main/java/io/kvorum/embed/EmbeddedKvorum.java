@@ -51,7 +51,8 @@ public final class EmbeddedKvorum {
      * @param config the configuration. For a cluster, prefer {@link ConfigLoader#fromJson(io.vertx.core.json.JsonObject)}, which defaults
      *     to three copies of each key if there are peers; {@link KvorumConfig#with} does not
      * @return a future that completes when the node serves requests. If the node cannot start, it fails and leaves nothing behind. It fails
-     *     with an {@code IllegalStateException} if this Vert.x has a node with the same id
+     *     with an {@code IllegalStateException} if this Vert.x has a node with the same id. If an excluded node needs long to check its
+     *     data, the future completes earlier, and other members answer its event bus requests meanwhile
      */
     public static Future<EmbeddedKvorum> start(Vertx vertx, KvorumConfig config) {
         Libraries.requireForNode();

@@ -24,11 +24,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Has other members answer the event bus requests of a node that is healing. An HTTP client would turn to another node by
+ * Has other members answer the event bus requests of a node that is healing or excluded. An HTTP client would turn to another node by
  * itself, but an event bus client knows only its own. Callable from any thread; results arrive on the relay's loop.
  */
 public final class BusRelay {
@@ -48,15 +49,20 @@ public final class BusRelay {
     /** Where a node's routes find the relay. It outlasts the node's restarts. Thread-safe. */
     public static final class Slot {
         /** Null while the node answers by itself. */
-        private volatile BusRelay relay;
+        private final AtomicReference<BusRelay> relay = new AtomicReference<>();
 
-        public void set(BusRelay relayOrNull) {
-            relay = relayOrNull;
+        public void set(BusRelay begun) {
+            relay.set(begun);
+        }
+
+        /** Empties the slot, unless a later relay has taken it. */
+        public void remove(BusRelay ended) {
+            relay.compareAndSet(ended, null);
         }
 
         /** Returns the relay for a request that has arrived, or null. */
         BusRelay forRequest() {
-            return relay;
+            return relay.get();
         }
     }
 

@@ -17,6 +17,7 @@ import io.kvorum.runtime.FileWatch;
 import io.kvorum.runtime.VertxScheduler;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -39,6 +40,7 @@ final class Healing implements AutoCloseable {
     private final HttpWire wire;
     private final DiskThread background;
     private final HealingWait wait;
+    private final Promise<Void> closed = Promise.promise();
 
     /** @param loop runs tasks on the context */
     Healing(
@@ -84,11 +86,11 @@ final class Healing implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** Runs the restart while these members answer the node's event bus requests, and closes afterwards. */
-    Future<Void> relayDuring(List<Member> members, Supplier<Future<Void>> restart) {
+    /** Runs a restart or a check while these members answer the node's event bus requests, and closes afterwards. */
+    Future<Void> relayDuring(List<Member> members, Supplier<Future<Void>> work) {
         if (!config.access().bus()) {
             close();
-            return restart.get();
+            return work.get();
         }
         MemberApi api = new MemberApi(
                 MemberApi.asMember(config.node().id(), LoopPorts.guarded(wire, shared)),
@@ -101,8 +103,8 @@ final class Healing implements AutoCloseable {
         KvBusRoutes routes = new KvBusRoutes(context.owner(), config, shared.clock(), new FollowerLimit(0), always);
         routes.startWithoutWatches();
         shared.relays().set(relay);
-        return restart.get().andThen(ended -> {
-            shared.relays().set(null);
+        return work.get().andThen(ended -> {
+            shared.relays().remove(relay);
             routes.stop();
             scheduler.after(LINGER_MILLIS, () -> relay.drain().onComplete(drained -> close()));
         });
@@ -112,5 +114,10 @@ final class Healing implements AutoCloseable {
     public void close() {
         wait.fail(new IllegalStateException("A shutdown is in progress"));
         wire.close();
+        closed.tryComplete();
+    }
+
+    Future<Void> closed() {
+        return closed.future();
     }
 }

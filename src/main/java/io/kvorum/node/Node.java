@@ -11,6 +11,7 @@ import io.kvorum.node.settings.ConfigFile;
 import io.kvorum.node.settings.NodeOptions;
 import io.kvorum.node.settings.NodeTimers;
 import io.kvorum.port.Heap;
+import io.kvorum.replication.members.StartupGate;
 import io.kvorum.runtime.FileWatch;
 import io.kvorum.runtime.JdkModules;
 import io.kvorum.runtime.VertxContexts;
@@ -211,9 +212,12 @@ public final class Node {
 
     /** Succeeds while the node accepts requests, like {@code /health/ready}, and otherwise fails with the reason. */
     public Future<Void> ready() {
-        HealthSource.Status status = supervisor.wiring().status();
+        NodeWiring parts = supervisor.wiring();
+        HealthSource.Status status = parts.status();
         if (status == HealthSource.Status.UP) {
-            return Future.succeededFuture();
+            return parts.isExcluded()
+                    ? Future.failedFuture(new KvorumException(FailureCode.NOT_READY, StartupGate.EXCLUDED))
+                    : Future.succeededFuture();
         }
         String stage = stopped.future().isComplete() ? "has stopped" : "is " + status.wireName();
         String reason = failure().failed() ? "has failed: " + describe(failure().cause()) : stage;

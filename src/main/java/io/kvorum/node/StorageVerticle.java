@@ -174,6 +174,7 @@ final class StorageVerticle extends VerticleBase {
 
     private Future<Void> close() {
         diskMeters.stop();
-        return service.close();
+        // Meters and relays outlive the store, and a restart within the process needs its memory.
+        return service.close().andThen(closed -> service.discard());
     }
 }

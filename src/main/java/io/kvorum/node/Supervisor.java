@@ -8,11 +8,13 @@ import io.kvorum.runtime.VertxContexts;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,12 +31,17 @@ final class Supervisor {
     /** Operators set levels and filter lines by the node's logger. */
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
+    private static final long FILES_MILLIS = 1_000;
+
     private final KvorumConfig config;
     private final StartMode firstMode;
     private final BiFunction<StartMode, Integer, NodeWiring> newWiring;
     private final Promise<Void> failed = Promise.promise();
     /** Completes when the node is told to stop, under this object's lock. No parts are created after that. */
     private final Promise<Void> stopping = Promise.promise();
+
+    /** Each of these refers to the parts that it was made for, so none is kept once it has closed. */
+    private final List<Healing> openHealings = new ArrayList<>();
 
     private Context context;
     private Executor loop;
@@ -62,6 +69,7 @@ final class Supervisor {
     Future<Void> start(Context own, Executor ofOwn) {
         context = own;
         loop = ofOwn;
+        here(stopping.future()).onSuccess(now -> List.copyOf(openHealings).forEach(Healing::close));
         if (firstMode == StartMode.VERIFY) {
             LOG.warn("storage.salvage names this node, so it salvages damaged files even if writes may be lost."
                     + " Remove the setting once the node has started");
@@ -75,6 +83,7 @@ final class Supervisor {
             port = parts.port();
             here(parts.damage()).onSuccess(message -> onDamage(parts, wait -> wait.whileRunning(message)));
             parts.failure().onFailure(cause -> onFailure(parts, cause));
+            here(parts.checkRequired()).onSuccess(now -> relayDuringCheck(parts));
             here(parts.restartRequired()).onSuccess(now -> restartAfterExclusion(parts));
             return null;
         });
@@ -94,7 +103,11 @@ final class Supervisor {
 
     private Healing newHealing() {
         Healing begun = wiring.newHealing(context, loop);
-        here(stopping.future()).onSuccess(now -> begun.close());
+        openHealings.add(begun);
+        begun.closed().onSuccess(now -> openHealings.remove(begun));
+        if (stopping.future().isComplete()) {
+            loop.execute(begun::close);
+        }
         return begun;
     }
 
@@ -124,22 +137,53 @@ final class Supervisor {
         }
     }
 
-    /** Damaged parts are left to their healing, which restarts them too. */
-    private synchronized void restartAfterExclusion(NodeWiring parts) {
-        if (isOver() || !parts.equals(wiring) || healing != null) {
-            return;
+    private void restartAfterExclusion(NodeWiring parts) {
+        if (isRunningIntact(parts)) {
+            LOG.warn(
+                    "The other members have excluded node {} because it was unreachable for too long. It restarts within its process to check its data",
+                    config.node().id());
+            relayDuring(() -> Future.future(ended -> restartOnceFilesLoad(parts, null, ended)));
         }
-        LOG.warn(
-                "The other members have excluded node {} because it was unreachable for too long. It restarts within its process to check its data",
-                config.node().id());
+    }
+
+    /** The running parts keep the last good copy of a certificate, accounts or secret file, but new parts would fail on it. */
+    private void restartOnceFilesLoad(NodeWiring parts, String loggedOrNull, Promise<Void> ended) {
+        here(parts.fileFault()).onFailure(ended::fail).onSuccess(fault -> {
+            if (fault.isEmpty() || !isRunningIntact(parts)) {
+                restartIfIntact(parts).onComplete(ended);
+                return;
+            }
+            if (!fault.get().equals(loggedOrNull)) {
+                LOG.warn("The node refuses requests, and cannot restart until you repair {}", fault.get());
+            }
+            context.owner().setTimer(FILES_MILLIS, later -> restartOnceFilesLoad(parts, fault.get(), ended));
+        });
+    }
+
+    private synchronized Future<Void> restartIfIntact(NodeWiring parts) {
+        if (!isRunningIntact(parts)) {
+            return Future.succeededFuture();
+        }
+        restarted = restart(StartMode.PLAIN).onFailure(this::fail);
+        return restarted;
+    }
+
+    /** Damaged parts are left to their healing, which restarts them too. */
+    private boolean isRunningIntact(NodeWiring parts) {
+        return !isOver() && parts.equals(wiring) && healing == null;
+    }
+
+    private void relayDuringCheck(NodeWiring parts) {
+        if (isRunningIntact(parts)) {
+            relayDuring(() -> here(parts.checked()));
+        }
+    }
+
+    private void relayDuring(Supplier<Future<Void>> work) {
         List<Member> others = topology().members().stream()
                 .filter(member -> !member.id().equals(config.node().id()))
                 .toList();
-        Promise<Void> started = Promise.promise();
-        restarted = started.future().onFailure(this::fail);
-        newHealing().relayDuring(others, () -> restart(StartMode.PLAIN)
-                .onComplete(started)
-                .compose(up -> here(wiring.checked())));
+        newHealing().relayDuring(others, work);
     }
 
     private boolean isOver() {

@@ -3,6 +3,7 @@ package io.kvorum.runtime;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -87,6 +88,11 @@ public final class FileWatch {
         return all.stream().filter(watched -> watched.reported != null).count();
     }
 
+    /** Reads the files now, because a poll reports a fault only later. Names the first group that is unusable, with the reason. */
+    public Optional<String> firstFault() {
+        return all.stream().flatMap(watched -> watched.fault().stream()).findFirst();
+    }
+
     private final class Watched {
         private final List<NamedFile> files;
         private final Consumer<List<String>> take;
@@ -102,7 +108,23 @@ public final class FileWatch {
             this.take = take;
         }
 
-        void read() {
+        Optional<String> fault() {
+            String fault = reported;
+            if (fault == null) {
+                try {
+                    read();
+                } catch (RuntimeException e) {
+                    fault = String.valueOf(e.getMessage());
+                }
+            }
+            return Optional.ofNullable(fault).map(reason -> names() + ". " + reason);
+        }
+
+        private String names() {
+            return String.join(" or ", files.stream().map(NamedFile::name).toList());
+        }
+
+        synchronized void read() {
             List<String> texts = files.stream().map(FileWatch.this::text).toList();
             if (!texts.equals(inForce)) {
                 take.accept(texts);
@@ -116,10 +138,7 @@ public final class FileWatch {
             if (before == 0) {
                 executor.execute(this::look);
             } else if (before == PATIENT_LOOKS) {
-                report("Timed out reading "
-                        + String.join(
-                                " or ", files.stream().map(NamedFile::name).toList())
-                        + ". Check the file system");
+                report("Timed out reading " + names() + ". Check the file system");
             }
         }
 

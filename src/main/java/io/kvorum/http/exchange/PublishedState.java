@@ -26,6 +26,11 @@ public interface PublishedState {
     /** Reports that a call of the given node is being served. */
     default void heardFrom(String node) {}
 
+    /** Whether the node knows that it is excluded, and so refuses all clients' requests. */
+    default boolean isExcluded() {
+        return false;
+    }
+
     /** Whether the node has found damage in its files, and has not salvaged them. */
     default boolean isDamaged() {
         return false;

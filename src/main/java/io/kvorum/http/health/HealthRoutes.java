@@ -17,6 +17,7 @@ import io.kvorum.http.exchange.PublishedState;
 import io.kvorum.json.JsonBytes;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Layout;
+import io.kvorum.replication.members.StartupGate;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.request.Abandonment;
 import io.vertx.core.Future;
@@ -76,19 +77,26 @@ public final class HealthRoutes {
 
     public Future<Answer> ready(Exchange exchange) {
         HealthSource.Status status = health.status();
-        if (status == HealthSource.Status.UP) {
-            return Future.succeededFuture(Answer.json(READY));
+        if (status != HealthSource.Status.UP) {
+            throw notReady(status.wireName(), "The node is " + status.wireName());
         }
-        throw new KvorumException(
-                FailureCode.NOT_READY,
-                "The node is " + status.wireName(),
-                Map.of("ready", false, "stage", status.wireName()));
+        if (published.isExcluded()) {
+            throw notReady("unconfirmed", StartupGate.EXCLUDED);
+        }
+        return Future.succeededFuture(Answer.json(READY));
+    }
+
+    private static KvorumException notReady(String stage, String detail) {
+        return new KvorumException(FailureCode.NOT_READY, detail, Map.of("ready", false, "stage", stage));
     }
 
     public Future<Answer> serving(Exchange exchange) {
         HealthSource.Status status = health.status();
         if (status != HealthSource.Status.UP) {
             throw ServingCheck.refusal(status.wireName(), "The node is " + status.wireName());
+        }
+        if (published.isExcluded()) {
+            throw ServingCheck.refusal("unconfirmed", StartupGate.EXCLUDED);
         }
         if (serving.hasServed()) {
             return Future.succeededFuture(Answer.json(SERVING));
@@ -135,7 +143,7 @@ public final class HealthRoutes {
             json.writeObjectField("keys", stats == null ? null : stats.keys());
             json.writeNumberField("uptimeMs", health.uptimeMillis());
             json.writeStringField("version", version);
-            json.writeBooleanField("ready", status == HealthSource.Status.UP);
+            json.writeBooleanField("ready", status == HealthSource.Status.UP && !published.isExcluded());
             json.writeStringField("reads", reads(status));
             json.writeBooleanField("transferring", readGate.isClosed() || isInMove(cluster));
             json.writeObjectFieldStart("quorum");

@@ -31,7 +31,7 @@ public final class ReadinessWait {
      * Creates the wait.
      *
      * @param isMeetingPeers whether the first exchanges with running peers are in progress
-     * @param refusesWrites whether an event loop is catching up after a stall
+     * @param refusesWrites whether an event loop is catching up after a stall, or the node is checking its files after an exclusion
      */
     public ReadinessWait(
             Scheduler scheduler,

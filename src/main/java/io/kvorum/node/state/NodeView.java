@@ -11,6 +11,7 @@ import io.kvorum.cluster.status.OldFilesStatus;
 import io.kvorum.http.exchange.PublishedState;
 import io.kvorum.http.health.ServingCheck;
 import io.kvorum.replication.Layout;
+import io.kvorum.replication.members.IncarnationMonitor;
 import io.kvorum.replication.paxos.voters.VoterMonitor;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.storage.engine.WriteProgress;
@@ -20,6 +21,7 @@ import io.vertx.core.Promise;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -34,6 +36,8 @@ public final class NodeView implements PublishedState {
     private final NodeHealth health;
     private final MemberSilences silences = new MemberSilences();
     private final Promise<Void> restartRequired = Promise.promise();
+    private final Promise<Void> checkRequired = Promise.promise();
+    private volatile BooleanSupplier isExcluded = () -> false;
     private volatile Supplier<WriteProgress> store = () -> WriteProgress.IDLE;
     private volatile Supplier<Quotas> quotas = () -> Quotas.NONE;
     private volatile Supplier<FuturePromises> futurePromises = () -> FuturePromises.NONE;
@@ -83,9 +87,20 @@ public final class NodeView implements PublishedState {
         silences.end(caller);
     }
 
-    /** Asks the node's supervisor for a restart, after which the node checks its files as an excluded member. */
-    public void requireRestart() {
-        restartRequired.tryComplete();
+    /** Sets the source of this node's own exclusion, on which its supervisor acts. */
+    public void watchExclusion(IncarnationMonitor monitor) {
+        isExcluded = monitor::isExcluded;
+        monitor.checkRequired().onSuccess(checkRequired::tryComplete);
+        monitor.restartRequired().onSuccess(restartRequired::tryComplete);
+    }
+
+    @Override
+    public boolean isExcluded() {
+        return isExcluded.getAsBoolean();
+    }
+
+    public Future<Void> checkRequired() {
+        return checkRequired.future();
     }
 
     public Future<Void> restartRequired() {

@@ -10,6 +10,10 @@ import java.util.function.Supplier;
  * on the coordinator's event loop, except for {@link #requireOpen}, {@link #isStarting} and {@link #isOver}.
  */
 public final class StartupGate {
+    /** Why an excluded node refuses requests and fails its probes. */
+    public static final String EXCLUDED =
+            "The node is checking for keys that were deleted while it was away. Use another node";
+
     private final Supplier<Future<Void>> pingAll;
     private final IncarnationMonitor incarnationMonitor;
     private final Runnable renewActor;
@@ -99,9 +103,7 @@ public final class StartupGate {
     }
 
     private static KvorumException excluded() {
-        return new KvorumException(
-                FailureCode.NOT_READY,
-                "The node is checking for keys that were deleted while it was away. Use another node");
+        return new KvorumException(FailureCode.NOT_READY, EXCLUDED);
     }
 
     private Future<Void> ended() {

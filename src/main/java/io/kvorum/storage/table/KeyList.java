@@ -86,11 +86,15 @@ final class KeyList {
         }
         long taken = index != null ? index.memory() : build.memory();
         if (taken >= memoryBytes - table.claimedBytes()) {
-            index = null;
-            build = null;
+            dropIndex();
             return 0;
         }
         return taken;
+    }
+
+    void dropIndex() {
+        index = null;
+        build = null;
     }
 
     /** Starts a list request; see {@link Store#list}. */

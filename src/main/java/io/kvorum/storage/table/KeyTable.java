@@ -3,6 +3,7 @@ package io.kvorum.storage.table;
 import com.dynatrace.hash4j.hashing.Hasher64;
 import com.dynatrace.hash4j.hashing.Hashing;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -63,6 +64,13 @@ final class KeyTable {
         hash = Hashing.xxh3_64(seed);
         slabs = new Slabs(memory);
         moved = memory.gapPart();
+    }
+
+    /** Drops all entries and records for good, without telling the observer. */
+    void discard() {
+        Arrays.fill(parts, null);
+        Arrays.fill(sizes, 0);
+        slabs.discard();
     }
 
     /** Returns the key's record in place, or null if it has none. The result is valid until the next change. */

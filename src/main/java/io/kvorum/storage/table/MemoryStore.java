@@ -1,5 +1,6 @@
 package io.kvorum.storage.table;
 
+import io.kvorum.failure.Invariant;
 import io.kvorum.request.Directory;
 import io.kvorum.ring.Buckets;
 import io.kvorum.storage.journal.Fingerprint;
@@ -52,6 +53,8 @@ public final class MemoryStore implements Store, RecordMemory {
     private boolean mayHoldReserved;
     /** Null until a client watches keys. */
     private Journal journal;
+
+    private boolean isDiscarded;
 
     /**
      * Creates an empty store.
@@ -236,6 +239,15 @@ public final class MemoryStore implements Store, RecordMemory {
     }
 
     @Override
+    public void discard() {
+        isDiscarded = true;
+        changes++;
+        journal = null;
+        keys.dropIndex();
+        table.discard();
+    }
+
+    @Override
     public int liveKeys() {
         return liveKeys;
     }
@@ -348,6 +360,7 @@ public final class MemoryStore implements Store, RecordMemory {
      * changes.
      */
     public Iterator<Packed> packed() {
+        Invariant.check(!isDiscarded, "no snapshot of a discarded store", () -> "the store is closed");
         return table.iterator();
     }
 

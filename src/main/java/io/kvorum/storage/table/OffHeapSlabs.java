@@ -53,6 +53,12 @@ final class OffHeapSlabs {
         count--;
     }
 
+    /** Leaves all buffers to the garbage collector. */
+    void discard() {
+        Arrays.fill(slabs, null);
+        spare.clear();
+    }
+
     /** Returns the length of the record at this offset. */
     int length(int slab, int at) {
         slabs[slab].get(at, head);

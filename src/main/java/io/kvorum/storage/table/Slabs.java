@@ -248,6 +248,12 @@ final class Slabs {
         return emptiest;
     }
 
+    /** Drops all slabs for good. No location is valid afterwards. */
+    void discard() {
+        Arrays.fill(slabs, null);
+        offHeap.discard();
+    }
+
     /** Returns the bytes of all records and gaps, not counting space that was never allocated. */
     long used() {
         return usedInAll + largeInAll;

@@ -135,4 +135,7 @@ public interface Store {
     long removedBytes();
 
     RecordMemory recordMemory();
+
+    /** Frees the memory of the records once the engine has closed. The getters for other threads keep their last values. */
+    default void discard() {}
 }

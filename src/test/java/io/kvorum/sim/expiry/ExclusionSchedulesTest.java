@@ -16,6 +16,7 @@ import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.storage.EngineType;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +35,11 @@ class ExclusionSchedulesTest {
     private SimNode c;
 
     private void start(EngineType engine) {
-        script = new PurgeScript(engine, "{}");
+        start(engine, "{}");
+    }
+
+    private void start(EngineType engine, String settings) {
+        script = new PurgeScript(engine, settings);
         a = script.a;
         b = script.b;
         c = script.c;
@@ -251,6 +256,22 @@ class ExclusionSchedulesTest {
                         .reservedMillis())
                 .isEqualTo(floor)
                 .isPositive();
+    }
+
+    @Test
+    void returning_node_passes_before_it_has_fetched_all_that_it_missed() {
+        start(EngineType.MEMORY, "{'tasks':{'maxBytesPerSecond':65536}}");
+        c.kill();
+        purgeWithoutC(GONE);
+        List<String> missed =
+                IntStream.range(0, 200).mapToObj(i -> "missed" + i).toList();
+        missed.forEach(key -> script.put(key, "v".repeat(20_000)));
+        c.start();
+
+        script.awaitWithin(10, "the check", () -> c.canVote() && entry(c, c).passed() == 1);
+
+        assertThat(missed).anyMatch(key -> c.storedRecord(key) == null);
+        script.awaitWithin(300, "anti-entropy", () -> missed.stream().allMatch(key -> c.storedRecord(key) != null));
     }
 
     @Test
