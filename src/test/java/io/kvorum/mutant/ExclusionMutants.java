@@ -14,6 +14,7 @@ final class ExclusionMutants {
     private static final String HOLDER = "holder_agrees_only_under_its_own_open_and_compared_number";
     private static final String FLOOR = "returning_node_inherits_the_floor";
     private static final String RETURN = "excluded_node_serves_beside_one_other_and_brings_nothing_back";
+    private static final String EMPTIED = "one_witness_decides_beside_an_emptied_replica";
     private static final String RARE = "a member must stay away for long";
 
     static final List<Mutant> ALL = List.of(
@@ -87,6 +88,12 @@ final class ExclusionMutants {
                             "&& entryAt(node).compared()",
                             "&& entryAt(node).number()")
                     .caughtByTest("replication.quarantine.ExclusionEvidenceTest", RARE),
+            Mutant.of("precaution-costs-the-witness", "An excluded node gives up its shortcuts if vouchers are late.")
+                    .in(INCARNATIONS, "trust instanceof FileTrust.CheckingAfterExclusion", "false")
+                    .caughtByTest(SCHEDULES + EMPTIED, RARE),
+            Mutant.of("doubts-before-its-vouchers", "An excluded node keeps values in doubt while it awaits vouchers.")
+                    .in(QUARANTINE, "values.containsKey(Verdict.KEEP_IN_DOUBT) && awaitsShortcuts", "false")
+                    .caughtByTest(SCHEDULES + EMPTIED, RARE),
             Mutant.of("inherits-no-floor", "An excluded node does not inherit the promise floor.")
                     .in(QUARANTINE, "host.storage().inherit(status.horizon())", "Future.succeededFuture()")
                     .caughtByTest(SCHEDULES + FLOOR, RARE),

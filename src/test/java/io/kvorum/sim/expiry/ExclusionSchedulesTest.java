@@ -14,6 +14,7 @@ import io.kvorum.replication.purge.ReservedPurgeRequest;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
+import io.kvorum.sim.cluster.Tuning;
 import io.kvorum.storage.EngineType;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -290,6 +291,49 @@ class ExclusionSchedulesTest {
         setCutOff(c, false);
         script.start();
         assertThat(script.storedValues(GONE)).isEmpty();
+    }
+
+    /** Of seven members, the returning node first reaches only an emptied replica and two others, which are too few to vouch. */
+    @Test
+    void one_witness_decides_beside_an_emptied_replica() {
+        script = new PurgeScript(EngineType.MEMORY, Tuning.AMPLE_MEMORY, 7, 0, "{'cluster':{'vnodes':1}}");
+        c = script.c;
+        String key = keyWithCAt(2);
+        SimNode emptied = replica(key, 0);
+        a = replica(key, 1);
+        b = replica(keyWithCAt(0), 1);
+        script.write(a, key, "old", RequestOptions.NONE);
+        script.advanceSeconds(1);
+        c.kill();
+        script.write(a, key, null, RequestOptions.NONE);
+        script.awaitWithin(120, "the purge", () -> script.isPurged(key));
+        emptied.kill();
+        emptied.wipe();
+        emptied.start();
+        script.advanceSeconds(3);
+
+        script.cluster.running().stream()
+                .filter(node -> !List.of(emptied, a, b).contains(node))
+                .forEach(node -> script.setPartitioned(c, node, true));
+        c.start();
+        script.advanceSeconds(8);
+        script.cluster.network().healAll();
+        script.start();
+
+        assertThat(entry(c, c).passed()).isEqualTo(1);
+        assertThat(script.storedValues(key)).isEmpty();
+    }
+
+    private String keyWithCAt(int position) {
+        return IntStream.range(0, 10_000)
+                .mapToObj(i -> "key" + i)
+                .filter(key -> replica(key, position) == c)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private SimNode replica(String key, int position) {
+        return script.cluster.node(c.process().replicasOf(key).get(position));
     }
 
     @Test
