@@ -388,6 +388,9 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
             return;
         }
         readGate.passOver(holdings.passedOver());
+        if (hasLost) {
+            readGate.passOver(SkippedEpochs.byLoss(settings.self(), after));
+        }
         // With fewer than N nodes, no node replaces a leaver, so too few of a write's W replicas could remain. Each
         // remaining node therefore pulls all that the others have, even for keys that it held throughout, and keeps
         // serving those keys meanwhile.

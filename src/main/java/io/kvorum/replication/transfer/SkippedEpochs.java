@@ -26,13 +26,30 @@ record SkippedEpochs(long from, long to) {
                 .mapToLong(MemberEntry::changedAt)
                 .min()
                 .orElse(Long.MAX_VALUE);
-        long lastCame = current.entries().stream()
+        long lastCame = lastJoin(self, current);
+        return lastCame < firstLeft ? NOTHING : new SkippedEpochs(firstLeft, lastCame - 1);
+    }
+
+    /**
+     * The epochs that a member skips if it loses its data while a newcomer is still receiving. It receives only its
+     * present keys again, and so lacks those that it has passed to the newcomer.
+     */
+    static SkippedEpochs byLoss(String self, Topology current) {
+        long lastCame = lastJoin(self, current);
+        // The founders joined at epoch 1, and had nothing to receive.
+        long settledAt = Math.max(1, current.settledAt());
+        boolean hadSettled =
+                current.entries().stream().anyMatch(entry -> entry.id().equals(self) && entry.joinedAt() <= settledAt);
+        return hadSettled && lastCame > settledAt ? new SkippedEpochs(0, lastCame - 1) : NOTHING;
+    }
+
+    private static long lastJoin(String self, Topology current) {
+        return current.entries().stream()
                 .filter(entry -> entry.isMember() && !entry.id().equals(self))
                 // A change of address reassigns no keys.
                 .mapToLong(MemberEntry::joinedAt)
                 .max()
                 .orElse(0);
-        return lastCame < firstLeft ? NOTHING : new SkippedEpochs(firstLeft, lastCame - 1);
     }
 
     /**

@@ -323,6 +323,11 @@ class TransferSchedulesTest {
         script.advance(10_000);
 
         assertThat(script.node(4).process().isReceiving()).isTrue();
+        // Node 1 receives only its present keys again, so it cannot stand in for node 2 afterwards either.
+        script.drop(REPAIRS + "|4>2 transfer");
+        script.await("the rebuild", () -> !script.node(1).process().isReceiving());
+        script.advance(10_000);
+        assertThat(script.node(4).process().isReceiving()).isTrue();
         script.drop(REPAIRS);
         script.awaitMembers(1, 2, 3, 4);
         acknowledged.forEach(key -> assertHoldsIfReplica(4, key, "v"));
