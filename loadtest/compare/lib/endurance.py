@@ -107,7 +107,11 @@ class Return:
     def figures(self, failed: int) -> dict[str, Any]:
         if self.started is None or self.check_began is None or self.served is None:
             return {"return_seconds": None, "check_seconds": None, "failed_during_return": failed}
-        return {"return_seconds": self.served - self.started, "check_seconds": self.served - self.check_began, "failed_during_return": failed}
+        return {
+            "return_seconds": self.served - self.started,
+            "check_seconds": self.served - self.check_began,
+            "failed_during_return": failed,
+        }
 
 
 def load(nodes: SmallNodes, classes: Path, rate: float, back: Return | None) -> tuple[list[Sample], dict[str, int], int]:
