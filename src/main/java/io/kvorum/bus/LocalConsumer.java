@@ -9,6 +9,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 
 /**
  * A node's consumer of an event bus address. The bus may belong to an application, so the consumer relies neither on its
@@ -21,6 +22,7 @@ public final class LocalConsumer implements Bus.Registration {
     private final Context context;
     private final Handler<Message<Object>> handler;
     private final BiConsumer<Message<Object>, KvorumException> refuse;
+    private final BooleanSupplier servesLate;
     private final MessageConsumer<Object> consumer;
     /** The thread of the context's event loop; null until the first task has run there. */
     private volatile Thread loop;
@@ -30,19 +32,22 @@ public final class LocalConsumer implements Bus.Registration {
     /**
      * Registers the handler on the caller's event loop. It takes effect at once, also in a clustered Vert.x.
      *
-     * @param refuse gets the messages that arrive after {@link #unregister}
+     * @param refuse gets the messages that arrive after {@link #unregister}, and must reply at once
+     * @param servesLate whether the handler gets such a message instead, unless Vert.x has discarded it
      */
     public LocalConsumer(
             Vertx vertx,
             String address,
             Handler<Message<Object>> handler,
-            BiConsumer<Message<Object>, KvorumException> refuse) {
+            BiConsumer<Message<Object>, KvorumException> refuse,
+            BooleanSupplier servesLate) {
         this.context = vertx.getOrCreateContext();
         this.handler = handler;
         this.refuse = refuse;
+        this.servesLate = servesLate;
         context.runOnContext(now -> loop = Thread.currentThread());
         // Local, because in a clustered Vert.x another member's node with the same id would get every other message.
-        this.consumer = vertx.eventBus().localConsumer(address, this::receive);
+        this.consumer = vertx.eventBus().localConsumer(address, message -> onLoop(message, this::handle));
     }
 
     /** The failure of a request to an address without a handler. */
@@ -50,16 +55,16 @@ public final class LocalConsumer implements Bus.Registration {
         return new KvorumException(FailureCode.NOT_READY, "The node is starting or stopping; try again");
     }
 
-    private void receive(Message<Object> message) {
+    private void onLoop(Message<Object> message, Handler<Message<Object>> action) {
         if (Thread.currentThread() == loop) {
-            handle(message);
+            action.handle(message);
         } else {
-            context.runOnContext(now -> handle(message));
+            context.runOnContext(now -> action.handle(message));
         }
     }
 
     private void handle(Message<Object> message) {
-        if (isRegistered) {
+        if (isRegistered || servesLate.getAsBoolean()) {
             handler.handle(message);
         } else {
             refuse.accept(message, notReady());
@@ -69,7 +74,8 @@ public final class LocalConsumer implements Bus.Registration {
     @Override
     public void unregister() {
         isRegistered = false;
-        VertxConsumers.onDiscard(consumer, this::receive);
+        // Vert.x fails a discarded request as timed out unless it is answered at once, so it can only be refused.
+        VertxConsumers.onDiscard(consumer, message -> onLoop(message, late -> refuse.accept(late, notReady())));
         // Vert.x removes the handler at once. The future only tells when the cluster manager has taken note.
         consumer.unregister();
     }

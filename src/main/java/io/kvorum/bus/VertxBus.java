@@ -304,7 +304,8 @@ public final class VertxBus implements Bus {
                 vertx,
                 address,
                 message -> ((Envelope) message.body()).deliver(dispatcher),
-                (message, refusal) -> ((Envelope) message.body()).deliver(delivery -> delivery.fail(refusal)));
+                (message, refusal) -> ((Envelope) message.body()).deliver(delivery -> delivery.fail(refusal)),
+                () -> false);
     }
 
     private static void dispatch(Delivery delivery, Function<BusMessage<?>, Future<?>> handler) {

@@ -236,13 +236,11 @@ public final class KvBusRoutes {
 
     private void serve(String name, boolean write, Function<Message<Object>, Future<JsonObject>> work) {
         consumers.add(new LocalConsumer(
-                vertx, addresses.kv(name), message -> answer(message, write, work), (message, refusal) -> {
-                    if (relays.forRequest() == null) {
-                        refuse(message, write, refusal);
-                    } else {
-                        answer(message, write, work);
-                    }
-                }));
+                vertx,
+                addresses.kv(name),
+                message -> answer(message, write, work),
+                (message, refusal) -> refuse(message, write, refusal),
+                () -> relays.forRequest() != null));
     }
 
     private void serveWatches(String name, Function<Object, Future<JsonObject>> work) {
@@ -250,7 +248,8 @@ public final class KvBusRoutes {
                 vertx,
                 addresses.kv(name),
                 message -> answer(message, false, received -> work.apply(received.body())),
-                (message, refusal) -> refuse(message, false, refusal)));
+                (message, refusal) -> refuse(message, false, refusal),
+                () -> false));
     }
 
     private void answer(Message<Object> message, boolean write, Function<Message<Object>, Future<JsonObject>> work) {
