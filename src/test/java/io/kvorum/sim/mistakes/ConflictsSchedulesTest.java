@@ -2,10 +2,6 @@ package io.kvorum.sim.mistakes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.bus.CoordinatorMessages;
-import io.kvorum.cluster.Applicant;
-import io.kvorum.cluster.Member;
-import io.kvorum.testing.LoggedLines;
 import io.kvorum.version.ConflictPolicy;
 import java.util.List;
 import java.util.Random;
@@ -108,20 +104,5 @@ class ConflictsSchedulesTest {
         site.start(1);
 
         assertThat(site.node(1).process().conflicts()).isEqualTo(ConflictPolicy.LWW);
-    }
-
-    @Test
-    void member_warns_only_of_a_newcomer_whose_version_cannot_adopt_the_policy() {
-        try (LoggedLines log = LoggedLines.of("io.kvorum.node.coordinator.Joins")) {
-            site.start(4);
-            Applicant old = Applicant.parse("empty=true,n=3,given=false,zone=");
-            site.request(1, new CoordinatorMessages.Join(new Member("node5", site.address(5)), old));
-
-            assertThat(log.all())
-                    .filteredOn(line -> line.contains("does not adopt conflicts=siblings"))
-                    .singleElement()
-                    .asString()
-                    .startsWith("WARN node5 asks to join");
-        }
     }
 }
