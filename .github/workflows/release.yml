@@ -49,3 +49,9 @@ jobs:
           gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "Kvorum ${GITHUB_REF_NAME#v}" \
             --notes "See the [changelog]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/src/docs/changelog.md)." \
             SHA256SUMS "${files[@]}"
+      - name: Tag the JavaScript client for npm
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          gh auth setup-git
+          .ci/npm-tag origin
