@@ -22,6 +22,8 @@ DEFAULTS = {"seconds": 300, "memory_mib": 512, "keys": 0}
 MEASURED_SHARE = 0.4
 MEASURED_SECONDS = 120
 EXCLUSION_LEVEL = 9
+# With --kill, the first run only finds the highest rate, and needs no time for an exclusion.
+RATE_SECONDS = 180
 # The load goes on for at most this long while a killed node returns, and until that node has served for SERVED_SECONDS.
 RETURN_SECONDS = 600
 SERVED_SECONDS = 20
@@ -31,8 +33,8 @@ PATIENCE_SECONDS = 60
 BATCH_KEYS = 1000
 KINDS = ("plain", "reserved")
 HEADERS = [
-    "engine", "% of highest rate", "new keys/s", "keys made", "purged", "purged / new at the end", "of plain keys", "of reserved keys",
-    "live heap, MiB", "records, MiB", "refused writes", "other failed calls", "dead nodes",
+    "engine", "% of highest rate", "seconds", "new keys/s", "keys made", "purged", "purged / new at the end", "of plain keys",
+    "of reserved keys", "live heap, MiB", "records, MiB", "refused writes", "other failed calls", "dead nodes",
 ]  # fmt: skip
 RETURN_HEADERS = ["return, s", "of which the check, s", "failed calls meanwhile"]
 REFUSALS = {"memory_full", "disk_full"}
@@ -114,12 +116,11 @@ class Return:
         }
 
 
-def load(nodes: SmallNodes, classes: Path, rate: float, back: Return | None) -> tuple[list[Sample], dict[str, int], int]:
+def load(nodes: SmallNodes, classes: Path, seconds: int, rate: float, back: Return | None) -> tuple[list[Sample], dict[str, int], int]:
     """Returns a sample of each measured second, the failed calls by their cause, and the number of those during the return.
 
     A node's death ends the load.
     """
-    seconds = nodes.options.seconds
     command = [*java_command(nodes, "JobMix", nodes.nodes, classes), seconds + (RETURN_SECONDS if back else 0), rate]
     end = time.monotonic() + seconds
     later = 0
@@ -163,8 +164,8 @@ def live_heap_mib(pid: int) -> float:
     return int(re.findall(r"^Total\s+\d+\s+(\d+)", histogram, re.MULTILINE)[0]) / (1 << 20)
 
 
-def figures(nodes: SmallNodes, samples: list[Sample], failed: dict[str, int]) -> dict[str, Any]:
-    measured = min(MEASURED_SECONDS, MEASURED_SHARE * nodes.options.seconds)
+def figures(nodes: SmallNodes, seconds: int, samples: list[Sample], failed: dict[str, int]) -> dict[str, Any]:
+    measured = min(MEASURED_SECONDS, MEASURED_SHARE * seconds)
     last = [sample for sample in samples if samples[-1].seconds - sample.seconds <= measured]
     by_kind = {kind: rates(last, kind) if len(last) > 1 else (0.0, 0.0) for kind in KINDS}
     made, purged = (sum(both) for both in zip(*by_kind.values(), strict=True))
@@ -197,17 +198,17 @@ def kill_one(nodes: SmallNodes) -> Return:
     return Return(nodes)
 
 
-def measure(context: Any, engine: str, classes: Path, rate: float) -> dict[str, Any]:
+def measure(context: Any, engine: str, classes: Path, seconds: int, rate: float) -> dict[str, Any]:
     """One run on a new cluster. A rate of 0 is the highest that the nodes take."""
     with contextlib.ExitStack() as made:
         cgroups = [made.enter_context(limited(context.options.memory_mib)) for _ in range(SmallNodes.nodes)]
         nodes = made.enter_context(context.started(SmallNodes, java_opts=(), cgroups=cgroups, settings=[f"storage.engine={engine}"]))
         put_long_lived(nodes, context.options.keys)
         back = kill_one(nodes) if context.options.kill and rate else None
-        samples, failed, later = load(nodes, classes, rate, back)
+        samples, failed, later = load(nodes, classes, seconds, rate, back)
         if failed:
             progress(f"failed calls: {failed}")
-        result = figures(nodes, samples, failed)
+        result = figures(nodes, seconds, samples, failed)
         if context.options.kill:
             result |= (back or Return(nodes)).figures(later)
         # A dead node is a result here, and no reason to end the benchmark.
@@ -222,11 +223,13 @@ def run(context: Any) -> None:
     for engine in options.engines:
         highest = 0.0
         for percent in (100, *options.percents):
-            progress(f"{engine}: {options.seconds} s at {percent}% of the highest rate")
-            rows.append({"engine": engine, "percent": percent, **measure(context, engine, classes, highest * percent / 100)})
+            seconds = min(options.seconds, RATE_SECONDS) if options.kill and not highest else options.seconds
+            progress(f"{engine}: {seconds} s at {percent}% of the highest rate")
+            result = measure(context, engine, classes, seconds, highest * percent / 100)
+            rows.append({"engine": engine, "percent": percent, "seconds": seconds, **result})
             context.save({"runs": rows})
             highest = highest or rows[-1]["keys_per_second"]
             if not highest:
                 break
-    title = f"Three nodes of {options.memory_mib} MiB for {options.seconds} s, beside {options.keys:,} long-lived keys"
+    title = f"Three nodes of {options.memory_mib} MiB, beside {options.keys:,} long-lived keys"
     table(title, HEADERS + (RETURN_HEADERS if options.kill else []), [list(row.values()) for row in rows])

@@ -26,9 +26,9 @@ class Row:
         return max(FEWEST_KEYS, min(most, most * RECORD_BYTES // self.value_bytes))
 
     def warm_ups(self) -> list["Row"]:
-        """One caller would need many minutes to make code hot, so many callers go first. At a lock they would only wait."""
+        """One caller would need many minutes to make code hot, so many callers go first."""
         many = dataclasses.replace(self, name=f"{self.name}-many", callers=CALLERS)
-        return [many, self] if self.callers == 1 and self.workload != "lock" else [self]
+        return [many, self] if self.callers == 1 else [self]
 
 
 def core(name: str, table: str, **properties: object) -> Row:
@@ -58,7 +58,7 @@ ROWS = (
     Row("cas-8", "cas", FEW_CALLERS, {"writes": 4}),
     Row("insert-8", "cas", FEW_CALLERS, {"writes": 1}),
     Row("counter-8", "counter", FEW_CALLERS),
-    Row("lock-single", "lock", 1, {"hold_ms": 0, "rest_ms": 0}, "p50_ms"),
+    Row("lock-single", "free-lock", 1, figure="p50_ms"),
     Row("lock-8", "lock", FEW_CALLERS, {"hold_ms": 2, "rest_ms": 20}, further_figures=("p99_ms",)),
     Row("lock-32", "lock", 32, {"hold_ms": 2, "rest_ms": 20}, further_figures=("p99_ms",)),
     Row("lock-8-beside-try", "lock", FEW_CALLERS, {"hold_ms": 2, "rest_ms": 20, "try_rate": 20}),

@@ -3,6 +3,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -46,6 +47,7 @@ final class Workloads {
             case "get" -> closedLoop(callers, values(arguments)::getAny);
             case "cas" -> round -> round.closedLoop(callers, () -> new CompareAndSets(store, number(arguments, "writes"))).run();
             case "counter" -> counter(callers, "counter/" + arguments.get("row"));
+            case "free-lock" -> round -> round.closedLoop(callers, this::ownLock).run();
             case "lock" -> locks(callers, arguments);
             case "watch" -> round -> watch(round, callers);
             case "steady" -> steady(callers, values(arguments), number(arguments, "rate"), number(arguments, "large_rate"));
@@ -60,6 +62,11 @@ final class Workloads {
     private Workload counter(int callers, String key) {
         loadOnce(key, () -> new Round(Duration.ZERO).times(1, 1, () -> store.putJson(key, "0")));
         return closedLoop(callers, () -> store.increment(key));
+    }
+
+    private Round.Call ownLock() {
+        String name = "free/" + UUID.randomUUID();
+        return () -> store.lock(name).run();
     }
 
     private Workload locks(int callers, Map<String, String> arguments) {
