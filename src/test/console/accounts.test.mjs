@@ -66,9 +66,15 @@ describe('the console of a cluster with accounts', () => {
     await shows(page, 'live in shop/');
     assert.doesNotMatch(await page.content(), /secret/);
     await page.getByRole('link', { name: 'price' }).click();
-    await click(page, 'Edit');
+    await shows(page, /^read-only$/);
+    await page.getByRole('button', { name: 'Download' }).waitFor();
+    assert.deepEqual(await page.locator('.key-view button').allTextContents(), ['Download']);
+    await click(page, 'New key');
+    await page.getByRole('textbox', { name: 'Name' }).fill('shop/discount');
     await click(page, 'Save');
     await shows(page.getByRole('alert'), /write/);
+    await click(page, 'Cancel');
+    await page.getByRole('link', { name: 'price' }).click();
     await page.getByRole('link', { name: 'Explain this key' }).click();
     await shows(page, 'replica 3');
     await page.getByRole('textbox', { name: 'Key' }).fill('secret/plan');
@@ -77,7 +83,7 @@ describe('the console of a cluster with accounts', () => {
   }));
 
   it('hides what a revoked token has shown, and keeps an edit', async () => {
-    const token = kvorum('token', 'create', 'guest', '--read', 'secret/', '--file', accounts);
+    const token = kvorum('token', 'create', 'guest', '--read', 'secret/', '--write', 'secret/', '--file', accounts);
     await eventually(async () => assert.ok((await fetch(`${cluster.url()}/kv/secret%2Fplan`, { headers: { Authorization: `Bearer ${token}` } })).ok));
     await at('keys?prefix=secret/&key=secret/plan', async (page) => {
       await signIn(page, token);

@@ -28,7 +28,8 @@ final class ExplainJson {
 
     private ExplainJson() {}
 
-    static byte[] write(Explanation told) {
+    /** @param writable whether the caller's rights allow writes to the key */
+    static byte[] write(Explanation told, boolean writable) {
         return JsonBytes.line(json -> {
             json.writeStringField("key", told.key());
             json.writeNumberField("hash", KeyHash.hash(told.key()));
@@ -44,6 +45,7 @@ final class ExplainJson {
             replicas(json, told);
             record(json, "merged", told.merged(), told.atMillis());
             hints(json, told);
+            json.writeBooleanField("writable", writable);
         });
     }
 

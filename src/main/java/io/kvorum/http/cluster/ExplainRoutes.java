@@ -26,6 +26,7 @@ public final class ExplainRoutes {
         String key = RequestKeys.decode(exchange.rawKey(), rules);
         exchange.requireNoParameters();
         Accept.of(exchange).require(MediaType.JSON_NAME);
-        return gateway.explain(exchange.caller(), key).map(ExplainJson::write).map(Answer::json);
+        boolean writable = exchange.caller().rights().mayWrite(key);
+        return gateway.explain(exchange.caller(), key).map(told -> Answer.json(ExplainJson.write(told, writable)));
     }
 }

@@ -6,7 +6,7 @@ import { h, useEffect, useRef, useState } from '../ui/preact.js';
 import { href } from '../ui/route.js';
 import { Deletion, Editor } from './editor.js';
 import { lockState } from './locks.js';
-import { ABSENT, isReserved, read } from './store.js';
+import { ABSENT, inspect, read } from './store.js';
 import { Value, describe, download } from './value.js';
 
 const WITHOUT_WATCH_MS = 3000;
@@ -41,13 +41,15 @@ export function KeyView({ name }) {
 
   const versions = current?.versions ?? [];
   const hasOneValue = versions.length === 1;
-  const { data: reserved } = usePolled(async (signal) => hasOneValue && isReserved(name, signal), null, [hasOneValue, form]);
-  const mayReserve = versions.length <= 1 && !reserved;
-  const edit = form ? null : (/** @type {Version | undefined} */ from) => open({ kind: 'edit', from });
+  const { data: inspected } = usePolled((signal) => inspect(name, signal), null, [hasOneValue, form]);
+  const mayReserve = versions.length <= 1 && !(hasOneValue && inspected?.reserved);
+  const isReadOnly = inspected?.writable === false;
+  const edit = form || isReadOnly ? null : (/** @type {Version | undefined} */ from) => open({ kind: 'edit', from });
   return h('section', { class: 'card key-view' },
     h('div', { class: 'card-head' },
       h('h2', { ref: heading, tabindex: -1 }, h(KeyName, { text: name })),
       h('span', { class: 'row' },
+        isReadOnly && h(Badge, { tone: 'plain' }, 'read-only'),
         live ? h(Badge, { tone: 'good' }, 'live') : !problem && h(Badge, { tone: 'plain' }, `read every ${WITHOUT_WATCH_MS / 1000} s`),
         h('a', { href: href('explain', { key: name }) }, 'Explain this key'))),
     h(Failure, { problem }),
@@ -79,8 +81,8 @@ function VersionView({ name, version, etag, edit, remove }) {
         etag ? ['ETag', h('code', null, etag)] : null,
       ],
     }),
-    edit && isValue && h('div', { class: 'row' },
-      h('button', { class: 'primary', onClick: () => edit(version) }, 'Edit'),
+    isValue && h('div', { class: 'row' },
+      edit && h('button', { class: 'primary', onClick: () => edit(version) }, 'Edit'),
       h('button', { onClick: () => download(name, version) }, 'Download'),
-      remove && h('button', { onClick: remove }, 'Delete')));
+      edit && remove && h('button', { onClick: remove }, 'Delete')));
 }

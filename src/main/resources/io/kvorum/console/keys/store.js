@@ -54,14 +54,14 @@ export async function read(key, signal, query) {
 }
 
 /**
- * Whether a conditional write has reserved the key, so that it already needs a majority.
+ * Whether the token may write the key, and whether a conditional write has reserved it, so that it already needs a majority.
  * @param {string} key
  * @param {AbortSignal} signal
  */
-export async function isReserved(key, signal) {
+export async function inspect(key, signal) {
   /** @type {import('../node/types.js').Explanation} */
-  const { merged } = await getJson({ path: 'cluster/explain/', key }, signal);
-  return Boolean(merged?.promise);
+  const { merged, writable } = await getJson({ path: 'cluster/explain/', key }, signal);
+  return { writable, reserved: Boolean(merged?.promise) };
 }
 
 /**

@@ -79,6 +79,7 @@
  * @property {HeldRecord | null} merged
  * @property {{keeper: string, replica: string}[]} hints
  * @property {{node: string}[]} hintsUnknown
+ * @property {boolean} writable
  */
 
 /** @typedef {{key: string, bytes: number, expires?: string, value?: unknown, siblings?: unknown[]}} ListEntry */
