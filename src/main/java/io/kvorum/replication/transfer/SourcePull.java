@@ -30,13 +30,16 @@ final class SourcePull {
     /** The records in the pages since the pull last started over. */
     private long records;
 
-    /**
-     * The failures so far. The next page forgives those that cost no progress. Otherwise a long pull would give up on
-     * a source that does respond.
-     */
+    /** The failures that count towards the backoff, and towards giving up on the source. */
     private int failures;
 
-    private int firstPages;
+    /** Whether any page has arrived. */
+    private boolean hasBegun;
+
+    /** How often a first page has arrived again, because the pull started over. */
+    private int restarts;
+
+    /** The attempts to follow an offer so far. */
     private int offers;
 
     /** The last offer whose readable records have all arrived; null if there is none. */
@@ -94,10 +97,14 @@ final class SourcePull {
 
     void merged(TransferPage page) {
         records += page.records().size();
-        firstPages += cursor == null ? 1 : 0;
+        restarts += hasBegun && cursor == null ? 1 : 0;
+        hasBegun = true;
         cursor = page.cursor();
         if (cursor != null) {
-            failures = firstPages - 1;
+            // A page forgives the failures that cost no progress, or a long pull would give up on a source that
+            // responds.
+            // Restarts still count, or a source that always fails midway would be asked for ever.
+            failures = restarts;
         } else {
             isDamaged = !page.unreadable().isEmpty();
         }
