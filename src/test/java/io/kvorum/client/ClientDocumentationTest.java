@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
@@ -20,12 +21,29 @@ import org.junit.jupiter.api.io.TempDir;
 class ClientDocumentationTest {
     private static final Pattern EXAMPLE = Pattern.compile("```java\n(.*?class (\\w+).*?)```", Pattern.DOTALL);
 
-    /** The README leaves out the imports. */
+    /** The examples leave out their imports. */
+    private static final String IMPORTS = Stream.of(
+                    "io.kvorum.api.Kvorum",
+                    "io.kvorum.client.*",
+                    "io.kvorum.config.*",
+                    "io.kvorum.embed.*",
+                    "io.kvorum.embedded.*",
+                    "io.kvorum.version.Value",
+                    "io.vertx.core.*",
+                    "io.vertx.core.eventbus.*",
+                    "io.vertx.core.json.*",
+                    "io.vertx.ext.healthchecks.*",
+                    "java.nio.file.Path",
+                    "java.time.Duration",
+                    "java.util.concurrent.CompletionStage")
+            .map(name -> "import " + name + ";")
+            .collect(Collectors.joining());
+
     private static String readmeExample() throws IOException {
         String readme = Files.readString(Path.of("README.md"));
         Matcher example = EXAMPLE.matcher(readme.substring(readme.indexOf("## Embedded in Vert.x")));
         assertThat(example.find()).isTrue();
-        return "import io.kvorum.embed.*; import io.vertx.core.*; import io.vertx.core.json.*;\n" + example.group(1);
+        return IMPORTS + example.group(1);
     }
 
     @Test
@@ -44,7 +62,7 @@ class ClientDocumentationTest {
         int modules = arguments.size();
         while (example.find()) {
             Path source = directory.resolve(example.group(2) + ".java");
-            arguments.add(Files.writeString(source, example.group(1)).toString());
+            arguments.add(Files.writeString(source, IMPORTS + example.group(1)).toString());
         }
         arguments.add(Files.writeString(directory.resolve("App.java"), readmeExample())
                 .toString());

@@ -59,6 +59,7 @@ class RecipesDocumentationTest {
                     "io.vertx.ext.web.Router",
                     "io.vertx.ext.web.handler.SessionHandler",
                     "java.time.Duration",
+                    "java.util.concurrent.CompletionStage",
                     "java.util.function.Function")
             .map(name -> "import " + name + ";")
             .collect(Collectors.joining());

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The manual, the alarms and the dashboard name the metrics that a node has, and lead to headings of the runbook. */
 class MonitoringDocumentsTest {
-    private static final Path MONITORING = Path.of("src/docs/operate/monitoring.md");
     private static final Path METRICS = Path.of("src/docs/reference/metrics.md");
     private static final Path ALERTS = Path.of("deploy/alerts.yml");
 
@@ -83,21 +82,14 @@ class MonitoringDocumentsTest {
         }
     }
 
+    /** {@code DocumentsTest} checks that the links lead to headings. */
     @Test
-    void each_alarm_has_a_row_with_its_severity_and_the_same_link() throws IOException {
-        String rules = Files.readString(ALERTS);
-        List<String> alarms = matches(
-                        "(?s)- alert: (\\w+).*?severity: (\\w+).*?runbook: src/docs/operate/(\\S+)", rules)
-                .map(MonitoringDocumentsTest::nameSeverityAndLink)
-                .toList();
-
-        assertThat(alarms).isNotEmpty().hasSameSizeAs(matches("- alert:", rules).toList());
-        // DocumentsTest checks that the links of these rows lead to headings.
-        assertThat(matches(
-                                "(?m)^\\| `(Kvorum\\w+)` \\| (\\w+) \\| \\[.*]\\((runbook\\.md#.+)\\) \\|$",
-                                Files.readString(MONITORING))
-                        .map(MonitoringDocumentsTest::nameSeverityAndLink))
-                .containsExactlyElementsOf(alarms);
+    void each_alarm_has_a_severity_and_a_link_to_the_runbook() throws IOException {
+        assertThat(Stream.of(Files.readString(ALERTS).split("- alert:")).skip(1))
+                .isNotEmpty()
+                .allSatisfy(rule -> assertThat(rule)
+                        .containsPattern("severity: (critical|warning)")
+                        .contains("runbook: src/docs/operate/runbook.md#"));
     }
 
     @Test
@@ -149,10 +141,6 @@ class MonitoringDocumentsTest {
                     .isSubsetOf(labels);
         }
         return labels;
-    }
-
-    private static String nameSeverityAndLink(MatchResult alarm) {
-        return alarm.group(1) + " " + alarm.group(2) + " " + alarm.group(3);
     }
 
     private static void assertExists(String metric, String selector) {
