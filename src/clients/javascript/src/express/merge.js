@@ -1,0 +1,52 @@
+// How a request's changes to a session apply to a version that another request may have saved.
+
+/** @import { Json } from '../errors.js' */
+
+/** Express derives originalMaxAge from two readings of the clock whenever it renews a cookie. */
+const MAX_AGE_DRIFT = 100;
+
+/**
+ * Applies the properties that differ between `seen` and `own` to `stored`. A mere renewal of the
+ * cookie does not count as a change.
+ * @param {{ seen: Json, own: Json, stored: Json }} versions
+ * @returns {{ session: Json, isChanged: boolean }}
+ */
+export function merge({ seen, own, stored }) {
+  const changes = Object.keys({ ...seen, ...own })
+    .filter((name) => name !== 'cookie' && !isEqual(seen[name], own[name]))
+    .map((name) => [name, own[name]]);
+  const cookie = mergeCookie(seen.cookie, own.cookie, stored.cookie);
+  return {
+    session: { ...stored, ...Object.fromEntries(changes), cookie },
+    isChanged: changes.length > 0 || !hasSameSettings(cookie, stored.cookie),
+  };
+}
+
+/**
+ * A renewal must not undo another request's new lifetime, as after "remember me".
+ * @param {Json | undefined} seen
+ * @param {Json | undefined} own
+ * @param {Json | undefined} stored
+ */
+function mergeCookie(seen, own, stored) {
+  if (!hasSameSettings(own, seen)) return own;
+  return own?.expires !== seen?.expires && hasSameSettings(own, stored) ? own : stored;
+}
+
+/**
+ * @param {Json | undefined} one
+ * @param {Json | undefined} other
+ */
+function hasSameSettings(one, other) {
+  const times = { expires: undefined, originalMaxAge: undefined };
+  const drift = Math.abs((one?.originalMaxAge ?? 0) - (other?.originalMaxAge ?? 0));
+  return drift <= MAX_AGE_DRIFT && isEqual({ ...one, ...times }, { ...other, ...times });
+}
+
+/**
+ * @param {unknown} one
+ * @param {unknown} other
+ */
+function isEqual(one, other) {
+  return JSON.stringify(one) === JSON.stringify(other);
+}

@@ -1,0 +1,15 @@
+/**
+ * Applies the properties that differ between `seen` and `own` to `stored`. A mere renewal of the
+ * cookie does not count as a change.
+ * @param {{ seen: Json, own: Json, stored: Json }} versions
+ * @returns {{ session: Json, isChanged: boolean }}
+ */
+export function merge({ seen, own, stored }: {
+    seen: Json;
+    own: Json;
+    stored: Json;
+}): {
+    session: Json;
+    isChanged: boolean;
+};
+import type { Json } from '../errors.js';
