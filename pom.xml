@@ -621,6 +621,7 @@
                   <move.minutes>2</move.minutes>
                   <conditional.minutes>3</conditional.minutes>
                   <locks.minutes>1</locks.minutes>
+                  <rates.minutes>1</rates.minutes>
                   <ends.seeds>20</ends.seeds>
                   <fuzz.seed>fresh</fuzz.seed>
                   <fuzz.executions>1000000</fuzz.executions>

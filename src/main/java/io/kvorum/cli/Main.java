@@ -24,6 +24,7 @@ import io.kvorum.cli.keys.ExpireCommand;
 import io.kvorum.cli.keys.GetCommand;
 import io.kvorum.cli.keys.ListCommand;
 import io.kvorum.cli.keys.PutCommand;
+import io.kvorum.cli.keys.RateLimitCommand;
 import io.kvorum.cli.keys.TakeCommand;
 import io.kvorum.cli.keys.UsageCommand;
 import io.kvorum.cli.locks.LockCommand;
@@ -191,6 +192,7 @@ public final class Main {
                 new DeleteCommand(console),
                 new ExpireCommand(console),
                 new AddCommand(console),
+                new RateLimitCommand(console),
                 new TakeCommand(console),
                 new ListCommand(console),
                 new CountCommand(console),

@@ -107,6 +107,16 @@ public final class AsyncKvConnection {
         return connection.stage(() -> client.add(key, amount, options));
     }
 
+    /** See {@link KvClient#rateLimit(String, long, Duration)}. */
+    public CompletionStage<RateLimitDecision> rateLimit(String key, long rate, Duration per) {
+        return connection.stage(() -> client.rateLimit(key, rate, per));
+    }
+
+    /** See {@link KvClient#rateLimit(String, long, Duration, RateLimitOptions)}. */
+    public CompletionStage<RateLimitDecision> rateLimit(String key, long rate, Duration per, RateLimitOptions options) {
+        return connection.stage(() -> client.rateLimit(key, rate, per, options));
+    }
+
     /** See {@link KvClient#take(String)}. */
     public CompletionStage<GetResult> take(String key) {
         return connection.stage(() -> client.take(key));

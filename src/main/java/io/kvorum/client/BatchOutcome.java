@@ -16,15 +16,17 @@ public final class BatchOutcome {
         return new BatchOutcome(key, result, null);
     }
 
+    /** The refusal of a rate limit is a result. */
     static BatchOutcome failed(String key, KvClientException failure) {
-        return new BatchOutcome(key, null, failure);
+        RateLimitDecision refusal = ConditionFailedException.decisionOf(failure);
+        return refusal != null ? of(key, refusal) : new BatchOutcome(key, null, failure);
     }
 
     public String key() {
         return key;
     }
 
-    /** Returns whether the request succeeded. Reading a missing key counts as a success. */
+    /** Returns whether the request succeeded. Reading a missing key counts as a success, and so does a rate limit's refusal. */
     public boolean succeeded() {
         return failure == null;
     }
@@ -72,6 +74,16 @@ public final class BatchOutcome {
      */
     public AddResult added() {
         return result(AddResult.class);
+    }
+
+    /**
+     * Returns the result of a {@link BatchRequest#rateLimit rate limit}.
+     *
+     * @throws KvClientException if the request failed
+     * @throws ClassCastException if the request was of a different kind
+     */
+    public RateLimitDecision decision() {
+        return result(RateLimitDecision.class);
     }
 
     <T> T result(Class<T> type) {

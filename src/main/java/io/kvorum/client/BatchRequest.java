@@ -108,6 +108,14 @@ public final class BatchRequest {
                 (answer, none) -> Answers.add(answer));
     }
 
+    /** Creates a call of a rate limit; see {@link KvClient#rateLimit(String, long, Duration, RateLimitOptions)}. */
+    public static BatchRequest rateLimit(String key, long rate, Duration per, RateLimitOptions options) {
+        return new BatchRequest(
+                KvRequest.rateLimit(key, rate, per, options),
+                client -> client.rateLimit(key, rate, per, options),
+                (answer, none) -> Answers.admitted(answer));
+    }
+
     /** Creates a take; see {@link KvClient#take(String, DeleteOptions)}. */
     public static BatchRequest take(String key, DeleteOptions options) {
         return new BatchRequest(KvRequest.take(key, options), client -> client.take(key, options), Answers::get);

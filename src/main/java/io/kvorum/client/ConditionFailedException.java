@@ -11,13 +11,15 @@ public final class ConditionFailedException extends ConflictException {
     private final String context;
     private final Long value;
     private final Instant expires;
+    private final transient RateLimitDecision decision;
 
-    ConditionFailedException(Failure failure, String etag, String context, Long value, Instant expires) {
+    ConditionFailedException(Failure failure, String etag, String context, Long value, Instant expires, RateLimitDecision decision) {
         super(failure);
         this.value = value;
         this.expires = expires;
         this.etag = etag;
         this.context = context;
+        this.decision = decision;
     }
 
     /** Returns the ETag of the current value, without quotes, or null if the key has no value. */
@@ -38,11 +40,13 @@ public final class ConditionFailedException extends ConflictException {
         return value;
     }
 
-    /**
-     * Returns when that number expires, which for a rate limit is the end of its window. Returns null if it has no
-     * expiry, or if the write was not an add.
-     */
+    /** Returns when that number expires. Returns null if it has no expiry, or if the write was not an add. */
     public Instant expires() {
         return expires;
+    }
+
+    /** Returns the decision if the failure is a rate limit's refusal, which callers get as a result; otherwise null. */
+    static RateLimitDecision decisionOf(Throwable failure) {
+        return failure instanceof ConditionFailedException refusal ? refusal.decision : null;
     }
 }

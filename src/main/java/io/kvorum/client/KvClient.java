@@ -127,6 +127,22 @@ public interface KvClient {
         return Future.failedFuture(new UnsupportedOperationException("This client does not support add()"));
     }
 
+    /** Takes one token from a rate limit whose burst is its rate; see {@link #rateLimit(String, long, Duration, RateLimitOptions)}. */
+    default Future<RateLimitDecision> rateLimit(String key, long rate, Duration per) {
+        return rateLimit(key, rate, per, RateLimitOptions.DEFAULT);
+    }
+
+    /**
+     * Takes tokens from the bucket at this key, which gains {@code rate} tokens in each period. The node decides by the
+     * cluster's clock. A missing key is a full bucket.
+     *
+     * @return the decision; a refusal is no failure. The future fails with a {@link ConflictException} with code
+     *     {@code not_a_rate_limit} if the key holds something else
+     */
+    default Future<RateLimitDecision> rateLimit(String key, long rate, Duration per, RateLimitOptions options) {
+        return Future.failedFuture(new UnsupportedOperationException("This client does not support rateLimit()"));
+    }
+
     /** Deletes a key and returns its value, with the default options; see {@link #take(String, DeleteOptions)}. */
     default Future<GetResult> take(String key) {
         return take(key, DeleteOptions.DEFAULT);

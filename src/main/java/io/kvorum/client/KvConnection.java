@@ -169,6 +169,16 @@ public final class KvConnection implements AutoCloseable {
         return call(() -> client.add(key, amount, options));
     }
 
+    /** See {@link KvClient#rateLimit(String, long, Duration)}. */
+    public RateLimitDecision rateLimit(String key, long rate, Duration per) {
+        return call(() -> client.rateLimit(key, rate, per));
+    }
+
+    /** See {@link KvClient#rateLimit(String, long, Duration, RateLimitOptions)}. */
+    public RateLimitDecision rateLimit(String key, long rate, Duration per, RateLimitOptions options) {
+        return call(() -> client.rateLimit(key, rate, per, options));
+    }
+
     /** See {@link KvClient#take(String)}. */
     public GetResult take(String key) {
         return call(() -> client.take(key));

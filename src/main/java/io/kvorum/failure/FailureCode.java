@@ -35,6 +35,7 @@ public enum FailureCode {
     KEY_RESERVED(409, Exit.CONFLICT, Outcome.NOT_APPLIED, "The key is reserved for conditional writes"),
     NOT_A_NUMBER(409, Exit.CONFLICT, Outcome.NOT_APPLIED, "The key's value is not an integer"),
     OVERFLOW(409, Exit.CONFLICT, Outcome.NOT_APPLIED, "The result would overflow a 64-bit integer"),
+    NOT_A_RATE_LIMIT(409, Exit.CONFLICT, Outcome.NOT_APPLIED, "The key's value is not a rate limit"),
     LENGTH_REQUIRED(411, Exit.ERROR, Outcome.NOT_APPLIED, "The request body must have a known length"),
     PRECONDITION_FAILED(412, Exit.CONFLICT, Outcome.NOT_APPLIED, "The request's precondition was not met"),
     TOO_LARGE(413, Exit.ERROR, Outcome.NOT_APPLIED, "The request body is too large"),

@@ -171,6 +171,9 @@ final class KeyRequests {
     }
 
     private static byte[] encodeWrite(KeyRequest request, WriteAnswer answer) {
+        if (request.options().contains(RequestFields.RATE)) {
+            return AnswerJson.admitted(answer, context(answer));
+        }
         boolean returnsValue = WriteRequest.returnsValue(request.options());
         if (request.operation() != Operation.DELETE) {
             return AnswerJson.writtenWithETag(answer, context(answer), returnsValue);

@@ -72,6 +72,10 @@ final class WritePath {
 
     /** Starts a write. If the client's timestamp is slightly ahead, first waits for the cluster's clock to catch up. */
     Future<WriteAnswer> write(WriteRequest request) {
+        // The node that forwarded the write may have learned of the level a moment before this one.
+        if (request.isRateLimit() && !request.forwarded()) {
+            paxos.requireRateLimits();
+        }
         Attempt attempt = request.attempt();
         if (attempt == null) {
             return admit(request);

@@ -226,6 +226,16 @@ public final class AnswerJson {
         return encodeWrite(answer, context, etagOrNull(answer.versioned()), returnBody, false);
     }
 
+    /** Encodes a call that a rate limit has admitted. It has no ETag, because the response does not show the value. */
+    public static byte[] admitted(WriteAnswer answer, String context) {
+        Sibling shown = answer.versioned().last();
+        FastJson json = begin(answer.key(), 0);
+        json.putName(RateLimit.REMAINING);
+        json.put(shown.value().bytes());
+        putExpires(json, shown.expiresMillis());
+        return endWrite(json, answer, context, null);
+    }
+
     /** Encodes a successful delete. */
     public static byte[] deleted(WriteAnswer answer, String context) {
         return encodeWrite(answer, context, null, false, true);
@@ -254,6 +264,10 @@ public final class AnswerJson {
             }
             putExpires(json, siblings.get(0).expiresMillis());
         }
+        return endWrite(json, answer, context, etag);
+    }
+
+    private static byte[] endWrite(FastJson json, WriteAnswer answer, String context, String etag) {
         putClock(json, answer.versioned().context());
         putTimestamp(json, answer.timestamp());
         return end(json, context, etag, new QuorumSummary(answer.quorumResult(), ACKED));

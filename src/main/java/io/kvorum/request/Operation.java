@@ -13,7 +13,7 @@ public enum Operation {
             "{\"key\": \"…\", \"value\": \"…\"}",
             "{\"value\": \"text or any other JSON\"} or {\"valueBase64\": \"…\"}, optionally with a \"context\" field"),
     DELETE("{\"key\": \"…\"}", "{\"context\": \"…\"}"),
-    /** Changes a value's expiry time, or adds to a counter. */
+    /** Changes a value's expiry time, adds to a counter, or takes from a rate limit. */
     PATCH("{\"key\": \"…\", \"ttl\": \"10m\"}", "{\"ttl\": \"10m\"}"),
     /** Lists or counts keys. */
     LIST("{\"prefix\": \"…\"}", null),

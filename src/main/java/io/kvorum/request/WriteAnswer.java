@@ -12,7 +12,8 @@ import java.util.List;
 /**
  * The result of a write that W replicas have on disk.
  *
- * @param versioned the resulting state, including siblings. For a take, it has the deleted value in place of the tombstone
+ * @param versioned the resulting state, including siblings. For a take, it has the deleted value in place of the tombstone,
+ *     and for a rate limit the remaining tokens in place of the value
  * @param timestamp the write's own timestamp
  * @param queued whether the write is an insert that has waited for its key
  */

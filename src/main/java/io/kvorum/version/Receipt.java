@@ -9,7 +9,8 @@ package io.kvorum.version;
  * @param dot the dot of the value that the response is about: the one written, the one taken, or the one that caused
  *     the refusal. Null if the key had no value
  * @param expiresMillis when that value expires
- * @param value that value, if the response shows it and the request does not contain it; otherwise null
+ * @param value that value, if the response shows it and the request does not contain it; otherwise null. A rate
+ *     limit keeps its decision here
  */
 public record Receipt(
         int checksum, boolean applied, HybridTimestamp timestamp, Dot dot, long expiresMillis, Value value) {}

@@ -21,6 +21,8 @@ public final class Violation extends AssertionError {
         LISTED_ONCE("a list shows no key twice, and all in their order"),
         READS_NEVER_GO_BACK("with blocking repair reads never go back"),
         LINEARIZABLE("conditional writes and linearizable reads of a key fit into one order"),
+        RATE_IS_KEPT("with right clocks no interval admits more than a rate limit's burst and rate allow"),
+        TOKENS_TAKEN_ONCE("an admitted call of a rate limit takes its tokens once, and a refused one takes none"),
         ONE_HOLDER("no lock has two holders"),
         TOKENS_GROW("each holder of a lock has a greater fencing token than the last"),
         WAITERS_KEEP_ORDER("without a fault no waiter of a lock is passed by one that came a round later"),

@@ -140,7 +140,7 @@ public final class MemoryKvClient implements KvClient {
         if ((value() != null && options.ifNoneMatch() != null)
                 || (options.ifMatch() != null && !options.ifMatch().equals("\"" + etag() + "\""))) {
             return Future.failedFuture(new ConditionFailedException(
-                    Failure.of(FailureCode.PRECONDITION_FAILED, "No"), etag(), null, null, null));
+                    Failure.of(FailureCode.PRECONDITION_FAILED, "No"), etag(), null, null, null, null));
         }
         long now = wallMillis.getAsLong();
         value = next;

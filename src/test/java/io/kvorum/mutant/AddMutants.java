@@ -2,10 +2,12 @@ package io.kvorum.mutant;
 
 import java.util.List;
 
-/** Adds, takes and writes that keep the expiry. */
+/** Adds, rate limits, takes and writes that keep the expiry. */
 final class AddMutants {
     private static final String PROPOSAL = "replication/paxos/WriteWithoutId.java";
     private static final String BATCH = "replication/paxos/AddBatch.java";
+    private static final String RATES = "sim.RateLimitSimulationTest#a_retried_call_takes_its_tokens_once";
+    private static final String ONLY_RATES = "only the simulation of rate limits calls them";
     private static final String SCHEDULES = "sim.paxos.AddSchedulesTest#";
 
     static final List<Mutant> ALL = List.of(
@@ -38,7 +40,13 @@ final class AddMutants {
                     .in(BATCH, "last.isOver(nowMillis) ? null : last;", "last.isOver(nowMillis) ? null : valueOrNull;")
                     .caughtByTest(
                             SCHEDULES + "queued_adds_share_one_round_and_each_gets_its_own_result",
-                            "several adds must wait for one key"));
+                            "several adds must wait for one key"),
+            Mutant.of("idle-bucket-overflows", "A rate limit goes on gaining tokens when its bucket is full.")
+                    .in("request/RateLimit.java", "decide(owed.max(BigInteger.ZERO),", "decide(owed.max(times(-1, perMillis)),")
+                    .caughtByTest(RATES, ONLY_RATES),
+            Mutant.of("admission-without-receipt", "The first attempt of an admitted call leaves no receipt.")
+                    .in("replication/paxos/ReceiptBatch.java", "if (entry.isApplied() || !entry.attempt.first()) {", "if (!entry.attempt.first()) {")
+                    .caughtByTest(RATES, ONLY_RATES));
 
     private AddMutants() {}
 }

@@ -15,6 +15,8 @@ import io.kvorum.client.GetResult;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.PutOptions;
+import io.kvorum.client.RateLimitDecision;
+import io.kvorum.client.RateLimitOptions;
 import io.kvorum.testing.Http;
 import io.kvorum.testing.TestNodes;
 import io.kvorum.version.Value;
@@ -36,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Add, take and {@code ttl=keep} on three whole nodes, by every way in. */
+/** Add, rate limits, take and {@code ttl=keep} on three whole nodes, by every way in. */
 class CounterNodesTest {
     private static final List<String> ALL = List.of("node1", "node2", "node3");
     private static final Duration HOUR = Duration.ofHours(1);
@@ -79,7 +81,7 @@ class CounterNodesTest {
     }
 
     @Test
-    void a_rate_limit_lets_exactly_so_many_through_whichever_nodes_they_ask() {
+    void a_bound_lets_exactly_so_many_adds_through_whichever_nodes_they_ask() {
         AddOptions limit = AddOptions.DEFAULT.max(40).ttl(HOUR);
         List<Long> sums = race(60, client -> client.add("race", 1, limit)
                 .map(AddResult::value)
@@ -172,6 +174,110 @@ class CounterNodesTest {
                 .extracting(answer -> answer.status() + " " + answer.json().getString("code"))
                 .containsOnly("400 invalid_request");
         assertThat(Http.get(url("slip")).header("ETag")).isEqualTo(etag);
+    }
+
+    @Test
+    void a_rate_limit_admits_exactly_its_burst_whichever_nodes_are_asked() {
+        RateLimitOptions burst = RateLimitOptions.DEFAULT.burst(40);
+        List<RateLimitDecision> decisions = race(60, client -> client.rateLimit("limit", 1, HOUR, burst));
+
+        assertThat(decisions.stream().filter(RateLimitDecision::allowed).map(RateLimitDecision::remaining))
+                .containsExactlyInAnyOrderElementsOf(LongStream.range(0, 40).boxed().toList());
+        assertThat(decisions)
+                .filteredOn(decision -> !decision.allowed())
+                .allSatisfy(refused -> assertThat(refused.retryAfter()).isBetween(HOUR.dividedBy(2), HOUR));
+    }
+
+    @Test
+    void every_node_tells_what_remains_of_a_rate_limit_and_how_long_to_wait() {
+        Http.Response admitted = Http.patch(url("told?rate=3&per=3h&cost=2"));
+        assertThat(admitted.json().getMap()).containsEntry("remaining", 1).doesNotContainKey("value");
+        Http.Response before = Http.get(url("told"));
+        assertThat(before.json().getString("expires")).isEqualTo(admitted.json().getString("expires"));
+
+        for (String node : ALL) {
+            Http.Response refused = Http.patch(url(node, "told?rate=3&per=3h&cost=2"));
+            long waitMillis = refused.json().getLong("retryAfterMs");
+            assertThat(refused.status()).isEqualTo(412);
+            assertThat(refused.json().getLong("remaining")).isOne();
+            assertThat(waitMillis).isBetween(1L, HOUR.toMillis());
+            assertThat(refused.header("Retry-After")).isEqualTo(Long.toString((waitMillis + 999) / 1_000));
+            assertThat(remaining(url(node, "told?rate=3&per=3h&cost=0"))).isOne();
+        }
+        assertThat(Http.get(url("told")).header("ETag")).isEqualTo(before.header("ETag"));
+
+        Http.delete(url("told"));
+        assertThat(remaining(url("told?rate=3&per=3h&cost=0"))).isEqualTo(3);
+        assertThat(remaining(url("never?rate=3&per=3h&cost=0"))).isEqualTo(3);
+        assertThat(Http.get(url("never")).status()).isEqualTo(404);
+    }
+
+    private static long remaining(String url) {
+        return Http.patch(url).json().getLong("remaining");
+    }
+
+    @Test
+    void a_repeated_call_of_a_rate_limit_gets_its_first_decision() {
+        String limit = "repeated?rate=2&per=2h&id=" + Http.patch(url("time?add=1")).header("X-Kvorum-Time");
+        assertThat(remaining(url(limit + "-a"))).isOne();
+        long waitMillis = Http.patch(url(limit + "-b&cost=2")).json().getLong("retryAfterMs");
+
+        for (String node : ALL) {
+            assertThat(remaining(url(node, limit + "-a"))).isOne();
+            assertThat(Http.patch(url(node, limit + "-b&cost=2")).json().getLong("retryAfterMs"))
+                    .isEqualTo(waitMillis);
+        }
+        assertThat(Http.patch(url(limit + "-a&cost=2")).json().getString("code")).isEqualTo("id_reused");
+        assertThat(remaining(url(limit + "-c"))).isZero();
+    }
+
+    @Test
+    void a_refused_call_cuts_a_stored_time_back_to_one_refill() {
+        String nextYear = "{\"rateLimit\":{\"atMs\":" + Instant.now().plus(Duration.ofDays(365)).toEpochMilli()
+                + ",\"fullInMs\":\"1/1\"}}";
+        await(clients.get("http").put("ahead", Value.json(nextYear), PutOptions.DEFAULT));
+
+        assertThat(await(clients.get("http").rateLimit("ahead", 1, HOUR)))
+                .isEqualTo(new RateLimitDecision(false, 0, HOUR));
+        assertThat(await(clients.get("http").get("ahead")).expires()).isBefore(Instant.now().plus(HOUR.multipliedBy(2)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http", "bus"})
+    void a_batch_decides_rate_limits_in_order_and_leaves_other_values_alone(String way) {
+        String key = "limits-" + way;
+        BatchRequest call = BatchRequest.rateLimit(key, 1, HOUR, RateLimitOptions.DEFAULT);
+        List<BatchOutcome> outcomes = await(clients.get(way)
+                .batch(List.of(
+                        call,
+                        call,
+                        BatchRequest.add(key, 1, AddOptions.DEFAULT),
+                        BatchRequest.put(key, "7"),
+                        call,
+                        BatchRequest.get(key))));
+
+        assertThat(outcomes.get(0).decision()).isEqualTo(new RateLimitDecision(true, 0, Duration.ZERO));
+        assertThat(outcomes.get(1).decision().allowed()).isFalse();
+        assertThat(outcomes.get(2).failure().codeText()).isEqualTo("not_a_number");
+        assertThat(outcomes.get(4).failure().codeText()).isEqualTo("not_a_rate_limit");
+        assertThat(outcomes.get(5).got().text()).isEqualTo("7");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "rate=0&per=1s",
+                "rate=1",
+                "per=1s",
+                "ttl=1h&burst=2",
+                "add=1&cost=2",
+                "rate=1&per=1s&cost=2",
+                "rate=1&per=1s&add=1",
+                "rate=1&per=1s&max=1",
+                "rate=1&per=1s&ttl=1h"
+            })
+    void a_rate_limit_that_cannot_be_meant_is_invalid(String query) {
+        assertThat(Http.patch(url("unmeant?" + query)).json().getString("code")).isEqualTo("invalid_request");
     }
 
     @Test

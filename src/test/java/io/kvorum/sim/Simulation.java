@@ -29,6 +29,7 @@ import io.kvorum.sim.faults.Rollback;
 import io.kvorum.sim.locks.LockWorkload;
 import io.kvorum.sim.moves.MoveRun;
 import io.kvorum.sim.moves.MoveScenario;
+import io.kvorum.sim.paxos.RateLimitWorkload;
 import io.kvorum.sim.paxos.RegisterFinalChecks;
 import io.kvorum.sim.paxos.RegisterWorkload;
 import io.kvorum.sim.runtime.SimClock;
@@ -322,19 +323,41 @@ final class Simulation {
         Simulation simulation = new Simulation(seed, settings, faults, Upgrade.completed(settings), log);
         // Stalled stores would delay a hand-over.
         Tuning steady = new Tuning(tuning.busy(), tuning.frontLoops(), Tuning.AMPLE_MEMORY, 0, tuning.scans());
-        return simulation.contend(isHealthy ? steady : tuning, isHealthy, false, () -> {
-            FaultInjector injector = new FaultInjector(simulation.cluster, false);
-            injector.scheduleFaults(faults);
-            simulation.cluster.time().advance(LOCKING_MILLIS * SECOND / 1_000);
-            injector.healAll();
-        });
+        return simulation.contend(isHealthy ? steady : tuning, isHealthy, false, () -> simulation.injectFaults(LOCKING_MILLIS));
     }
 
-    private Report contend(Tuning tuning, boolean isHealthy, boolean hasClockSkew, Runnable disturbances) {
+    /** Runs a seed in which clients call rate limits, with right clocks and the faults of a run with locks. */
+    static Report runRateLimits(long seed, Tuning tuning, Consumer<String> log) {
+        Random random = new Random(seed * Upgrade.SEED_MULTIPLIER + 7);
+        SimSettings settings = settings(seed).conditional();
+        List<Fault> faults = Fault.draw(random, settings, LOCKING_MILLIS, LOCK_FAULT_COUNT, LOCK_FAULTS);
+        Simulation simulation = new Simulation(seed, settings, faults, Upgrade.completed(settings), log);
+        simulation.startVoters(tuning);
+        RateLimitWorkload limits = new RateLimitWorkload(simulation.cluster, random);
+        limits.start(LOCKING_MILLIS);
+        simulation.injectFaults(LOCKING_MILLIS);
+        simulation.heal();
+        simulation.disableStalls();
+        limits.check(simulation.anyMember());
+        return simulation.report();
+    }
+
+    private void injectFaults(long millis) {
+        FaultInjector injector = new FaultInjector(cluster, false);
+        injector.scheduleFaults(faults);
+        cluster.time().advance(millis * SECOND / 1_000);
+        injector.healAll();
+    }
+
+    private void startVoters(Tuning tuning) {
         startCluster(tuning.withAmpleMemory());
         cluster.time().runUntil(() -> cluster.running().stream().allMatch(SimNode::canVote), STARTUP_TIMEOUT_NANOS);
         // A founder that was called before it was up counts as down until the next ping.
         cluster.time().advance(2 * SECOND);
+    }
+
+    private Report contend(Tuning tuning, boolean isHealthy, boolean hasClockSkew, Runnable disturbances) {
+        startVoters(tuning);
         LockWorkload locks = new LockWorkload(cluster, isHealthy, hasClockSkew, random);
         locks.start();
         disturbances.run();

@@ -16,6 +16,11 @@ public final class NoPaxos implements PaxosCoordinator {
     }
 
     @Override
+    public void requireRateLimits() {
+        throw unexpected();
+    }
+
+    @Override
     public Future<WriteAnswer> write(WriteRequest request, PreferenceList replicas) {
         throw unexpected();
     }

@@ -30,6 +30,7 @@ public final class Requests {
         if (value != null) {
             request = WriteRequest.put(key, value, options, deadlineNanos);
         } else if (options.contains(RequestFields.ADD)
+                || options.contains(RequestFields.RATE)
                 || options.contains(RequestFields.TTL)
                 || options.contains(RequestFields.EXPIRES)) {
             request = WriteRequest.patch(key, options, deadlineNanos);

@@ -7,16 +7,19 @@ import io.kvorum.client.KeyEntry;
 import io.kvorum.client.KeyPage;
 import io.kvorum.client.KvClientException;
 import io.kvorum.client.PutResult;
+import io.kvorum.client.RateLimitDecision;
 import io.kvorum.client.Replicas;
 import io.kvorum.client.SiblingView;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.Outcome;
 import io.kvorum.request.Attempt;
+import io.kvorum.request.RateLimit;
 import io.kvorum.version.Dot;
 import io.kvorum.version.Value;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -89,7 +92,22 @@ public final class Answers {
     }
 
     public static AddResult add(JsonObject answer) {
-        return new AddResult(required(answer, "key"), Objects.requireNonNull(number(answer), "value"), answer);
+        return new AddResult(required(answer, "key"), Objects.requireNonNull(number(answer, "value"), "value"), answer);
+    }
+
+    /** Reads the response to a call that a rate limit has admitted. */
+    public static RateLimitDecision admitted(JsonObject answer) {
+        long remaining = Objects.requireNonNull(number(answer, RateLimit.REMAINING), RateLimit.REMAINING);
+        return new RateLimitDecision(true, remaining, Duration.ZERO);
+    }
+
+    /** Reads the refusal of a rate limit; null for any other problem. */
+    private static RateLimitDecision refusalOrNull(JsonObject problem) {
+        Long remaining = number(problem, RateLimit.REMAINING);
+        Long waitMillis = number(problem, RateLimit.RETRY_AFTER_MS);
+        return remaining == null || waitMillis == null
+                ? null
+                : new RateLimitDecision(false, remaining, Duration.ofMillis(waitMillis));
     }
 
     public static DeleteResult delete(JsonObject answer) {
@@ -193,7 +211,7 @@ public final class Answers {
         }
         if (code.equals(FailureCode.PRECONDITION_FAILED.code())) {
             return Exceptions.conditionFailed(
-                    failure, etag(problem), textOr(problem, "context", null), number(problem), expiresOrNull(problem));
+                    failure, etag(problem), textOr(problem, "context", null), number(problem, "value"), expiresOrNull(problem), refusalOrNull(problem));
         }
         if (found == FailureCode.MEMBER_CONFLICT.status()) {
             return Exceptions.conflict(failure);
@@ -206,9 +224,9 @@ public final class Answers {
                 : Exceptions.rejected(failure);
     }
 
-    /** Returns the member {@code value} if it is a 64-bit integer, and null otherwise. */
-    private static Long number(JsonObject json) {
-        Object value = json.getValue("value");
+    /** Returns the member if it is a 64-bit integer, and null otherwise. */
+    private static Long number(JsonObject json, String member) {
+        Object value = json.getValue(member);
         return value instanceof Integer || value instanceof Long ? Long.valueOf(((Number) value).longValue()) : null;
     }
 

@@ -3,6 +3,7 @@ package io.kvorum.client.protocol;
 import io.kvorum.client.ConditionFailedException;
 import io.kvorum.client.ConflictException;
 import io.kvorum.client.KvClientException;
+import io.kvorum.client.RateLimitDecision;
 import io.kvorum.client.RejectedException;
 import io.kvorum.client.UnavailableException;
 import io.kvorum.client.UnknownOutcomeException;
@@ -20,7 +21,7 @@ public final class Exceptions {
     /** The constructor of {@link ConditionFailedException}. */
     @FunctionalInterface
     public interface ConditionFailed {
-        ConditionFailedException create(Failure failure, String etag, String context, Long value, Instant expires);
+        ConditionFailedException create(Failure failure, String etag, String context, Long value, Instant expires, RateLimitDecision decision);
     }
 
     /** One constructor for each type of exception. */
@@ -57,8 +58,8 @@ public final class Exceptions {
     }
 
     static ConditionFailedException conditionFailed(
-            Failure failure, String etag, String context, Long value, Instant expires) {
-        return constructors().conditionFailed().create(failure, etag, context, value, expires);
+            Failure failure, String etag, String context, Long value, Instant expires, RateLimitDecision decision) {
+        return constructors().conditionFailed().create(failure, etag, context, value, expires, decision);
     }
 
     public static UnavailableException unavailable(Failure failure) {

@@ -6,12 +6,14 @@ import io.kvorum.client.GetOptions;
 import io.kvorum.client.ListOptions;
 import io.kvorum.client.PutOptions;
 import io.kvorum.client.QuorumLevel;
+import io.kvorum.client.RateLimitOptions;
 import io.kvorum.client.RejectedException;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.request.Operation;
 import io.kvorum.request.RequestField;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
+import io.kvorum.request.WriteRequest;
 import io.kvorum.request.retry.WriteKind;
 import io.kvorum.version.Expiry;
 import io.kvorum.version.Value;
@@ -73,6 +75,16 @@ public record KvRequest(Operation operation, String key, Value value, RequestOpt
         return new KvRequest(Operation.PATCH, key, null, options, add.timeout());
     }
 
+    public static KvRequest rateLimit(String key, long rate, Duration per, RateLimitOptions limit) {
+        RequestOptions options = RequestOptions.NONE
+                .with(RequestFields.RATE, rate)
+                .withText(RequestFields.PER, Objects.requireNonNull(per, "per"))
+                .with(RequestFields.BURST, limit.burst())
+                .with(RequestFields.COST, limit.cost())
+                .withText(RequestFields.W, limit.w());
+        return new KvRequest(Operation.PATCH, key, null, options, limit.timeout());
+    }
+
     public static KvRequest take(String key, DeleteOptions delete) {
         return delete(key, delete).and(RequestOptions.NONE.with(RequestFields.TAKE, true));
     }
@@ -128,13 +140,12 @@ public record KvRequest(Operation operation, String key, Value value, RequestOpt
         return operation == Operation.GET || options.isTrue(RequestFields.TAKE);
     }
 
-    /** Whether the request needs a Paxos round because it is a conditional write, an add or a take. */
+    /** Whether the request needs a Paxos round because it is a conditional write, an add, a rate limit or a take. */
     public boolean needsRound() {
         return operation.isWrite()
                 && (options.contains(RequestFields.IF_MATCH)
                         || options.contains(RequestFields.IF_NONE_MATCH)
-                        || options.contains(RequestFields.ADD)
-                        || options.isTrue(RequestFields.TAKE));
+                        || WriteRequest.isAtomic(options));
     }
 
     /** Classifies a write for the rules on retries. */

@@ -17,13 +17,13 @@ public final class IdempotencyKey {
 
     private IdempotencyKey() {}
 
-    /** Refuses an add or take that has the header instead of an id, because each repeat would be applied. */
+    /** Refuses an add, rate limit or take that has the header instead of an id, because each repeat would be applied. */
     public static void requireIdIfSent(Exchange exchange, RequestOptions options) {
-        if (WriteRequest.isAddOrTake(options) && !options.contains(RequestFields.ID) && exchange.header(NAME) != null) {
+        if (WriteRequest.isAtomic(options) && !options.contains(RequestFields.ID) && exchange.header(NAME) != null) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
-                    "Idempotency-Key does not keep an add or take from being applied twice. Send id=<Unix time in"
-                            + " ms>-<random name> in the query, or \"id\" in each item of a batch");
+                    "Idempotency-Key does not keep an add, rate limit or take from being applied twice. Send id=<Unix"
+                            + " time in ms>-<random name> in the query, or \"id\" in each item of a batch");
         }
     }
 }

@@ -5,8 +5,10 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.Waits;
 import io.kvorum.request.WriteAnswer;
+import io.kvorum.request.WriteRequest;
 import io.kvorum.version.Dot;
 import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Receipt;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
 import java.util.ArrayList;
@@ -14,10 +16,11 @@ import java.util.List;
 
 /**
  * A batch of adds without ids that share one write. Each is judged against the sum of those before it, and only the last sum is stored. The earlier sums count
- * as written and replaced at once, under ETags that no replica ever holds.
+ * as written and replaced at once, under ETags that no replica ever holds. The calls of a rate limit count as adds here.
  */
 final class AddBatch {
     private final List<PendingWrite> adds;
+    private final RateLimitEffects limits;
     /** What became of each add in the write that was proposed; null before there is one. */
     private List<Verdict> verdicts;
 
@@ -27,12 +30,14 @@ final class AddBatch {
      * What became of one add.
      *
      * @param found the value that the add met, null for none
-     * @param made what it wrote, null when it was refused
+     * @param made what it wrote, null for nothing
+     * @param receipt the decision of a rate limit, null for an add
      */
-    private record Verdict(PendingWrite add, Sibling found, Sibling made) {}
+    private record Verdict(PendingWrite add, Sibling found, Sibling made, Receipt receipt) {}
 
-    AddBatch(List<PendingWrite> adds) {
+    AddBatch(List<PendingWrite> adds, RateLimitEffects limits) {
         this.adds = adds;
+        this.limits = limits;
     }
 
     /** Begins a proposal, with a fresh dot for each add. No earlier proposal of this batch may still take effect. */
@@ -47,8 +52,8 @@ final class AddBatch {
     }
 
     /** Whether any of the adds changes this value, which is null when the key has none. */
-    boolean changes(Sibling valueOrNull) {
-        return adds.stream().anyMatch(add -> add.isOpen() && Effects.applies(add.request(), valueOrNull));
+    boolean changes(Sibling valueOrNull, long nowMillis) {
+        return adds.stream().anyMatch(add -> add.isOpen() && limits.writes(add.request(), valueOrNull, nowMillis));
     }
 
     /** The last sum that the adds make of a value which they {@link #changes change}. */
@@ -59,20 +64,30 @@ final class AddBatch {
             PendingWrite add = adds.get(i);
             if (add.isOpen()) {
                 Sibling found = last == null || last.isOver(nowMillis) ? null : last;
-                Sibling made = Effects.applies(add.request(), found)
-                        ? Effects.written(add.request(), found, dots.get(i), ballot, nowMillis)
-                        : null;
-                verdicts.add(new Verdict(add, found, made));
-                last = made == null ? last : made;
+                Verdict verdict = judge(add, found, dots.get(i), ballot, nowMillis);
+                verdicts.add(verdict);
+                last = verdict.made() == null ? last : verdict.made();
             }
         }
         return last;
     }
 
+    private Verdict judge(PendingWrite add, Sibling found, Dot dot, HybridTimestamp ballot, long nowMillis) {
+        WriteRequest request = add.request();
+        if (request.isRateLimit()) {
+            RateLimitEffects.Effect effect = limits.apply(request, found, dot, ballot, nowMillis);
+            return new Verdict(add, found, effect.written(), effect.receipt());
+        }
+        Sibling made = Effects.applies(request, found) ? Effects.written(request, found, dot, ballot, nowMillis) : null;
+        return new Verdict(add, found, made, null);
+    }
+
     /** Answers all adds, once a majority holds the proposed sum. */
     void answerAsProposed(ReadAnswer chosen, long nowMillis) {
         for (Verdict verdict : verdicts) {
-            if (verdict.made() == null) {
+            if (verdict.receipt() != null) {
+                answer(verdict.add(), verdict.receipt(), chosen, nowMillis);
+            } else if (verdict.made() == null) {
                 refuse(verdict.add(), showing(chosen, verdict.found()), nowMillis);
             } else {
                 Versioned state = showing(chosen, verdict.made()).versioned();
@@ -92,8 +107,22 @@ final class AddBatch {
     }
 
     /** Answers all adds, once a majority holds a state that none of them changes. */
-    void refuseAll(ReadAnswer chosen, long nowMillis) {
-        adds.stream().filter(PendingWrite::isOpen).forEach(add -> refuse(add, chosen, nowMillis));
+    void answerUnchanged(ReadAnswer chosen, long nowMillis) {
+        adds.stream().filter(PendingWrite::isOpen).forEach(add -> {
+            if (add.request().isRateLimit()) {
+                answer(add, limits.unchanged(add.request(), chosen), chosen, nowMillis);
+            } else {
+                refuse(add, chosen, nowMillis);
+            }
+        });
+    }
+
+    private static void answer(PendingWrite call, Receipt receipt, ReadAnswer chosen, long nowMillis) {
+        try {
+            call.answer().tryComplete(ReceiptAnswers.answer(call.request(), receipt, chosen, nowMillis));
+        } catch (KvorumException refusal) {
+            call.answer().tryFail(refusal);
+        }
     }
 
     private static void refuse(PendingWrite add, ReadAnswer standing, long nowMillis) {

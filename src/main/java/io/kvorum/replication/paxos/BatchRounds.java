@@ -6,6 +6,7 @@ import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.Retention;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.Waits;
 import io.kvorum.request.WriteAnswer;
@@ -62,14 +63,16 @@ final class BatchRounds {
             patient = write.deadlineNanos() - patient.deadlineNanos() > 0 ? write : patient;
         }
         Run run = new Run(patient.request().key(), writes, patient.request().w(), patient.deadlineNanos(), whenChosen);
+        Retention retention = context.settings().retention();
+        RateLimitEffects limits = new RateLimitEffects(retention.maxSkewMillis());
         if (patient.hasId()) {
             ReceiptBatch batch = new ReceiptBatch(
-                    writes, context.settings().retention().longestRequestMillis(), () -> mintDots(run));
+                    writes, limits, retention.longestRequestMillis(), () -> mintDots(run));
             boolean hasSuccessor = writes.size() > 1 && !batch.isShared();
             return untilDeadlines(
                     run, batch::expire, own -> hasSuccessor ? handOver(run, batch, own) : propose(run, batch, own));
         }
-        AddBatch batch = new AddBatch(writes);
+        AddBatch batch = new AddBatch(writes, limits);
         return untilDeadlines(run, batch::expire, own -> propose(run, batch, own));
     }
 
@@ -141,7 +144,7 @@ final class BatchRounds {
         if (sum.standsIn(chosen.versioned())) {
             batch.answerAsProposed(chosen, ports.clock().wallMillis());
         } else {
-            batch.refuseAll(chosen, ports.clock().wallMillis());
+            batch.answerUnchanged(chosen, ports.clock().wallMillis());
         }
         return Future.succeededFuture();
     }

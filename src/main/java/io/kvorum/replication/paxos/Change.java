@@ -10,8 +10,11 @@ import io.vertx.core.Future;
 
 /** The change function of CASPaxos: what a request, or a batch of requests, makes of the state that a round finds. */
 interface Change {
-    /** Whether the change needs a round, given the key's last write, which is null if there is none. If not, a read can answer. */
-    boolean changes(Sibling last);
+    /**
+     * Whether the change needs a round, given the key's last write, which is null if there is none. If not, a read can
+     * answer, and the request counts as decided at this time.
+     */
+    boolean changes(Sibling last, long nowMillis);
 
     /** Completes when the next round may begin. */
     default Future<Void> ready() {
@@ -61,7 +64,7 @@ interface Change {
     /** The change of a read. Its round proposes the state that it found, with a tombstone in place of an expired value. */
     record Identity() implements Change {
         @Override
-        public boolean changes(Sibling last) {
+        public boolean changes(Sibling last, long nowMillis) {
             return false;
         }
 

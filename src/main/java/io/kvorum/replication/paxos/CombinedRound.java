@@ -65,7 +65,7 @@ final class CombinedRound {
             Optional<Base> base =
                     own.verdict() == Verdict.REACHED ? Base.of(own.merged(), own.nowMillis()) : Optional.empty();
             if (base.isPresent()
-                    && change.changes(own.merged().shownAt(own.nowMillis()).last())) {
+                    && change.changes(own.merged().shownAt(own.nowMillis()).last(), own.nowMillis())) {
                 propose(proposer.applyChange(own, prepare.ballot()), base.get());
             } else {
                 startOver();

@@ -9,7 +9,7 @@ import io.vertx.core.Promise;
 import java.util.function.BooleanSupplier;
 
 /**
- * An add or a write with an id, from its arrival at the key's queue to its response.
+ * An add, a rate limit or a write with an id, from its arrival at the key's queue to its response.
  *
  * @param sent what the request has sent to the replicas as a plain write; null if nothing
  * @param isRepeatable whether its client can send it again, and so learn an outcome that this node cannot tell
@@ -39,11 +39,11 @@ record PendingWrite(
         return request.options().contains(RequestFields.ID);
     }
 
-    /** Adds share rounds, and so do plain writes. Any other write has a timestamp of its own, which may be a lock's fencing token. */
+    /** Adds and rate limits share rounds, and so do plain writes. Any other write has a timestamp of its own, which may be a lock's fencing token. */
     boolean canShareRoundWith(PendingWrite other) {
         return w == other.w
                 && hasId() == other.hasId()
-                && (request.isAdd() ? other.request.isAdd() : isPlain() && other.isPlain());
+                && (request.isArithmetic() ? other.request.isArithmetic() : isPlain() && other.isPlain());
     }
 
     private boolean isPlain() {

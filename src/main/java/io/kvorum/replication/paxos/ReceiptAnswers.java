@@ -46,7 +46,8 @@ final class ReceiptAnswers {
         int checksum = value == null
                 ? Boolean.hashCode(showsStoredValue(request))
                 : Checksum.of(value.bytes(), 0, value.bytes().length);
-        for (RequestField<?> field : DECISIVE) {
+        // Nodes of different releases compare checksums, so the list for the other writes cannot grow.
+        for (RequestField<?> field : request.isRateLimit() ? RequestFields.OF_RATE_LIMIT : DECISIVE) {
             // Strings and numbers have the same hash in every JVM.
             checksum = 65_599 * checksum + Objects.hashCode(field.encodedValueIn(request));
         }
@@ -97,6 +98,9 @@ final class ReceiptAnswers {
      * @throws KvorumException when the write was refused
      */
     static WriteAnswer answer(WriteRequest request, Receipt receipt, ReadAnswer chosen, long nowMillis) {
+        if (request.isRateLimit() && !receipt.applied()) {
+            throw RateLimitEffects.refusal(request, receipt);
+        }
         Sibling current = chosen.versioned().last();
         Sibling shown = receipt.dot() == null
                 ? new Sibling(current.dot(), receipt.timestamp(), null)

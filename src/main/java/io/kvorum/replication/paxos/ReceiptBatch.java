@@ -40,6 +40,7 @@ import java.util.function.Supplier;
  */
 final class ReceiptBatch implements Change {
     private final List<Entry> entries;
+    private final RateLimitEffects limits;
     private final long keepMillis;
     private final Supplier<Future<List<Dot>>> minter;
     /** One dot for each write; null once a round has used them, because the next one may make other values. */
@@ -92,8 +93,9 @@ final class ReceiptBatch implements Change {
     }
 
     /** Receipts are kept for {@code keepMillis}. The minter yields a fresh dot for each write. */
-    ReceiptBatch(List<PendingWrite> writes, long keepMillis, Supplier<Future<List<Dot>>> minter) {
+    ReceiptBatch(List<PendingWrite> writes, RateLimitEffects limits, long keepMillis, Supplier<Future<List<Dot>>> minter) {
         this.entries = writes.stream().map(Entry::new).toList();
+        this.limits = limits;
         this.keepMillis = keepMillis;
         this.minter = minter;
     }
@@ -115,9 +117,9 @@ final class ReceiptBatch implements Change {
 
     /** A repeat needs a receipt even for a refusal, or a delayed attempt could still succeed. Only a round settles a failed round. */
     @Override
-    public boolean changes(Sibling last) {
+    public boolean changes(Sibling last, long nowMillis) {
         return anyOpen(entry -> entry.receipt != null || !entry.proposed.isEmpty())
-                || anyOpen(entry -> !entry.attempt.first() || Effects.applies(entry.request, Effects.valueOf(last)));
+                || anyOpen(entry -> !entry.attempt.first() || limits.writes(entry.request, Effects.valueOf(last), nowMillis));
     }
 
     private boolean anyOpen(Predicate<Entry> condition) {
@@ -202,6 +204,13 @@ final class ReceiptBatch implements Change {
             // that one.
             entry.failure = new KvorumException(
                     FailureCode.OUTCOME_UNKNOWN, "The write was interrupted, and may or may not have been applied");
+        } else if (request.isRateLimit()) {
+            RateLimitEffects.Effect effect = limits.apply(request, value, dot, ballot, nowMillis);
+            entry.receipt = effect.receipt();
+            if (entry.isApplied() || !entry.attempt.first()) {
+                keep(entry, receipts, effect.receipt());
+            }
+            return effect.written() != null ? effect.written() : last;
         } else if (Effects.applies(request, value)) {
             Sibling written = sent != null ? sent : Effects.written(request, value, dot, ballot, nowMillis);
             keep(entry, receipts, ReceiptAnswers.applied(request, request.isTake() ? value : written, ballot));
@@ -232,7 +241,7 @@ final class ReceiptBatch implements Change {
         entry.receipt = receipt;
         entry.made.add(receipt);
         // This node itself may repeat an add at the key's home, which then needs the sum.
-        boolean mayBeRepeated = entry.write.isRepeatable() || entry.request.forwarded() || entry.request.isAdd();
+        boolean mayBeRepeated = entry.write.isRepeatable() || entry.request.forwarded() || entry.request.isArithmetic();
         receipts.put(entry.client, entry.birth(), ReceiptAnswers.stored(receipt, mayBeRepeated));
     }
 
@@ -331,7 +340,10 @@ final class ReceiptBatch implements Change {
         }
     }
 
-    private static Future<WriteAnswer> answer(Entry entry, ReadAnswer chosen, long nowMillis) {
+    private Future<WriteAnswer> answer(Entry entry, ReadAnswer chosen, long nowMillis) {
+        if (entry.request.isRateLimit() && entry.receipt == null && entry.failure == null) {
+            entry.receipt = limits.unchanged(entry.request, chosen);
+        }
         if (entry.receipt != null) {
             return Future.succeededFuture(ReceiptAnswers.answer(entry.request, entry.receipt, chosen, nowMillis));
         }

@@ -58,12 +58,12 @@ final class WriteWithoutId implements Change {
     }
 
     @Override
-    public boolean changes(Sibling last) {
+    public boolean changes(Sibling last, long nowMillis) {
         Sibling value = Effects.valueOf(last);
         if (isMadeFromBase()) {
             return isBase(value);
         }
-        return adds != null ? adds.changes(value) : request.wouldModify(value);
+        return adds != null ? adds.changes(value, nowMillis) : request.wouldModify(value);
     }
 
     private boolean isMadeFromBase() {
@@ -116,7 +116,7 @@ final class WriteWithoutId implements Change {
         if (mayBeWritten() && Acceptor.isBelowFloor(own.timestamp(), floorMillis)) {
             throw crossed();
         }
-        if (changes(last)) {
+        if (changes(last, nowMillis)) {
             requireWanted();
             return found.afterRound(ballot, own(last, ballot, nowMillis));
         }

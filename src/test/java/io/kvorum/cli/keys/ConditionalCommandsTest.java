@@ -38,7 +38,26 @@ class ConditionalCommandsTest extends CliTest {
                     .isEmpty();
 
             assertCountsAndTakes(env);
+            assertLimitsRates(env);
         }
+    }
+
+    private void assertLimitsRates(Map<String, String> env) {
+        assertThat(run(env, "rate-limit", "r", "--rate", "1", "--per", "1d", "--burst", "3", "--cost", "2")
+                        .succeeded()
+                        .out())
+                .isEqualTo("1\n");
+        assertThat(run(env, "rate-limit", "r", "--rate", "3", "--per", "3d", "--cost", "2")
+                        .failed(4, "precondition_failed")
+                        .err())
+                .contains("1 remaining", "try again in");
+        assertThat(new JsonObject(run(env, "rate-limit", "r", "--rate", "3", "--per", "3d", "-o", "json")
+                                .succeeded()
+                                .out())
+                        .getMap())
+                .isEqualTo(Map.of("allowed", true, "remaining", 0, "retryAfterMs", 0));
+        run(env, "rate-limit", "n", "--rate", "1", "--per", "1d").failed(4, "not_a_rate_limit");
+        run(env, "rate-limit", "r", "--rate", "1", "--per", "0").failed(2, "usage");
     }
 
     private void assertCountsAndTakes(Map<String, String> env) {

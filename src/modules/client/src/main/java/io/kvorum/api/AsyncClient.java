@@ -100,6 +100,11 @@ final class AsyncClient implements AsyncKvorum {
     }
 
     @Override
+    public CompletionStage<RateLimitDecision> rateLimit(String key, long rate, Duration per, RateLimitOptions options) {
+        return caller.stage(calls.rateLimit(key, rate, per, options));
+    }
+
+    @Override
     public <T> CompletionStage<Optional<T>> take(String key, Class<T> type) {
         return caller.stage(calls.take(key, type));
     }

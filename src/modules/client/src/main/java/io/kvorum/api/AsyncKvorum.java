@@ -97,6 +97,14 @@ public interface AsyncKvorum {
     /** See {@link Kvorum#add(String, long, AddOptions)}. */
     CompletionStage<Long> add(String key, long amount, AddOptions options);
 
+    /** See {@link Kvorum#rateLimit(String, long, Duration)}. */
+    default CompletionStage<RateLimitDecision> rateLimit(String key, long rate, Duration per) {
+        return rateLimit(key, rate, per, RateLimitOptions.DEFAULT);
+    }
+
+    /** See {@link Kvorum#rateLimit(String, long, Duration, RateLimitOptions)}. */
+    CompletionStage<RateLimitDecision> rateLimit(String key, long rate, Duration per, RateLimitOptions options);
+
     /** See {@link Kvorum#take(String)}. */
     default CompletionStage<Optional<String>> take(String key) {
         return take(key, String.class);

@@ -123,6 +123,11 @@ final class BlockingClient implements Kvorum {
     }
 
     @Override
+    public RateLimitDecision rateLimit(String key, long rate, Duration per, RateLimitOptions options) {
+        return caller.await(calls.rateLimit(key, rate, per, options));
+    }
+
+    @Override
     public <T> Optional<T> take(String key, Class<T> type) {
         return caller.await(calls.take(key, type));
     }

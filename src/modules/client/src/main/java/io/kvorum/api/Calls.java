@@ -13,6 +13,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
 import java.lang.reflect.Type;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -140,6 +141,15 @@ final class Calls {
     Call<?, Long> add(String key, long amount, AddOptions options) {
         Objects.requireNonNull(key, "key");
         return Call.write("add", () -> client.add(key, amount, options.forAdd(quorums.w())), AddResult::value);
+    }
+
+    Call<?, RateLimitDecision> rateLimit(String key, long rate, Duration per, RateLimitOptions options) {
+        Objects.requireNonNull(key, "key");
+        Objects.requireNonNull(per, "per");
+        return Call.write(
+                "rateLimit",
+                () -> client.rateLimit(key, rate, per, options.forRateLimit(quorums.w())),
+                RateLimitDecision::of);
     }
 
     <T> Call<?, Optional<T>> take(String key, Class<T> type) {

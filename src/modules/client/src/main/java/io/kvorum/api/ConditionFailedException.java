@@ -27,10 +27,7 @@ public final class ConditionFailedException extends KvorumException {
         return value == null ? OptionalLong.empty() : OptionalLong.of(value);
     }
 
-    /**
-     * Returns when the number that rejected an add expires, which for a rate limit is the end of its window. Empty for
-     * other writes.
-     */
+    /** Returns when the number that rejected an add expires. Empty for other writes. */
     public Optional<Instant> expires() {
         return Optional.ofNullable(expires);
     }

@@ -144,12 +144,25 @@ public interface Kvorum extends AutoCloseable {
     }
 
     /**
-     * Like {@link #add(String, long)}, with an expiry and bounds, so that a rate limit takes only one request.
+     * Like {@link #add(String, long)}, with an expiry and bounds.
      *
      * @throws ConditionFailedException if the sum would be outside the bounds
      * @throws RejectedException with the code {@code not_a_number} or {@code overflow}
      */
     long add(String key, long amount, AddOptions options);
+
+    /** Takes one token from a rate limit whose burst is its rate; see {@link #rateLimit(String, long, Duration, RateLimitOptions)}. */
+    default RateLimitDecision rateLimit(String key, long rate, Duration per) {
+        return rateLimit(key, rate, per, RateLimitOptions.DEFAULT);
+    }
+
+    /**
+     * Takes tokens from the bucket at this key, which gains {@code rate} tokens in each period. The node decides by the
+     * cluster's clock. A missing key is a full bucket, and a refusal is a result, not an exception.
+     *
+     * @throws RejectedException with the code {@code not_a_rate_limit} if the key holds something else
+     */
+    RateLimitDecision rateLimit(String key, long rate, Duration per, RateLimitOptions options);
 
     /** Deletes a key, and returns its value as text; see {@link #take(String, Class)}. */
     default Optional<String> take(String key) {

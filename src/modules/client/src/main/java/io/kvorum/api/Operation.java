@@ -11,7 +11,11 @@ import java.util.function.Function;
 /** One request of a {@link Kvorum#batch batch}. */
 public final class Operation {
     /** A request whose value is encoded, and how its answer is read. */
-    record Prepared(BatchRequest request, Function<BatchOutcome, Optional<Entry>> entry) {}
+    record Prepared(BatchRequest request, Function<BatchOutcome, Optional<Entry>> entry, boolean isRateLimit) {
+        Prepared(BatchRequest request, Function<BatchOutcome, Optional<Entry>> entry) {
+            this(request, entry, false);
+        }
+    }
 
     private final BiFunction<Conversion, Quorums, Prepared> preparation;
 
@@ -70,6 +74,16 @@ public final class Operation {
         return new Operation((conversion, quorums) -> new Prepared(
                 BatchRequest.add(key, amount, options.forAdd(quorums.w())),
                 outcome -> Optional.of(Entry.of(outcome.added(), conversion))));
+    }
+
+    /** See {@link Kvorum#rateLimit(String, long, Duration, RateLimitOptions)}. Its outcome has a {@link Outcome#decision}. */
+    public static Operation rateLimit(String key, long rate, Duration per, RateLimitOptions options) {
+        Objects.requireNonNull(key, "key");
+        Objects.requireNonNull(per, "per");
+        return new Operation((conversion, quorums) -> new Prepared(
+                BatchRequest.rateLimit(key, rate, per, options.forRateLimit(quorums.w())),
+                outcome -> Optional.empty(),
+                true));
     }
 
     /** See {@link Kvorum#take(String, Class)}. The entry of its outcome contains the value that was taken. */

@@ -7,11 +7,13 @@ import java.util.Optional;
 public final class Outcome {
     private final String key;
     private final Entry entry;
+    private final RateLimitDecision decision;
     private final KvorumException failure;
 
     Outcome(Operation.Prepared operation, BatchOutcome outcome) {
         this.key = outcome.key();
         this.entry = outcome.succeeded() ? operation.entry().apply(outcome).orElse(null) : null;
+        this.decision = outcome.succeeded() && operation.isRateLimit() ? RateLimitDecision.of(outcome.decision()) : null;
         this.failure = outcome.succeeded() ? null : ExceptionTranslator.of(outcome.failure());
     }
 
@@ -20,7 +22,7 @@ public final class Outcome {
         return key;
     }
 
-    /** Returns whether the operation succeeded. Reading a missing key counts as a success. */
+    /** Returns whether the operation succeeded. Reading a missing key counts as a success, and so does a rate limit's refusal. */
     public boolean succeeded() {
         return failure == null;
     }
@@ -31,8 +33,8 @@ public final class Outcome {
     }
 
     /**
-     * Returns the entry that was read, written or taken. It is empty after a delete, and if a read or take found
-     * nothing.
+     * Returns the entry that was read, written or taken. It is empty after a delete or a rate limit, and if a read
+     * or take found nothing.
      *
      * @throws KvorumException if the operation failed
      */
@@ -41,6 +43,22 @@ public final class Outcome {
             throw failure;
         }
         return Optional.ofNullable(entry);
+    }
+
+    /**
+     * Returns the decision of a {@link Operation#rateLimit rate limit}.
+     *
+     * @throws KvorumException if the operation failed
+     * @throws IllegalStateException if the operation was of another kind
+     */
+    public RateLimitDecision decision() {
+        if (failure != null) {
+            throw failure;
+        }
+        if (decision == null) {
+            throw new IllegalStateException("Only a rate limit has a decision; use entry() for this operation");
+        }
+        return decision;
     }
 
     @Override

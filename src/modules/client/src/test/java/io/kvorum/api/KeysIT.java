@@ -181,7 +181,28 @@ class KeysIT extends OneNode {
     }
 
     @Test
-    void a_rate_limit_is_refused_with_the_end_of_its_window() {
+    void the_refusal_of_a_rate_limit_is_a_decision() {
+        RateLimitOptions two = RateLimitOptions.DEFAULT.burst(3).cost(2);
+        assertThat(kv.rateLimit("limit", 1, HOUR, two)).isEqualTo(new RateLimitDecision(true, 1, Duration.ZERO));
+        RateLimitDecision refused = TestNode.result(kv.async().rateLimit("limit", 1, HOUR, two));
+        assertThat(refused.allowed()).isFalse();
+        assertThat(refused.retryAfter()).isBetween(HOUR.dividedBy(2), HOUR);
+
+        List<Outcome> outcomes = kv.batch(List.of(
+                Operation.rateLimit("limit", 1, HOUR, two),
+                Operation.rateLimit("limit", 1, HOUR, two.cost(1)),
+                Operation.put("limit", "text")));
+        assertThat(outcomes).allMatch(Outcome::succeeded);
+        assertThat(outcomes.subList(0, 2))
+                .extracting(outcome -> outcome.decision().allowed())
+                .containsExactly(false, true);
+        assertThatThrownBy(() -> kv.rateLimit("limit", 1, HOUR))
+                .isInstanceOfSatisfying(RejectedException.class, refusal -> assertThat(refusal.code())
+                        .isEqualTo("not_a_rate_limit"));
+    }
+
+    @Test
+    void a_bounded_add_is_refused_with_the_end_of_its_window() {
         AddOptions twoAnHour = AddOptions.DEFAULT.max(2).ttl(HOUR);
         assertThat(kv.add("calls", 2, twoAnHour)).isEqualTo(2);
         Optional<Instant> end = kv.getEntry("calls").orElseThrow().expires();

@@ -1,0 +1,16 @@
+package io.kvorum.api;
+
+import java.time.Duration;
+
+/**
+ * The decision of a rate limit. A refused call has consumed nothing.
+ *
+ * @param allowed whether the call was admitted
+ * @param remaining the whole tokens left after the call
+ * @param retryAfter how long until the same call would be admitted, unless others come first; zero if it was
+ */
+public record RateLimitDecision(boolean allowed, long remaining, Duration retryAfter) {
+    static RateLimitDecision of(io.kvorum.client.RateLimitDecision decision) {
+        return new RateLimitDecision(decision.allowed(), decision.remaining(), decision.retryAfter());
+    }
+}
