@@ -89,7 +89,7 @@ def prepare(store: Loaded, rows: list[Row], options: Any) -> None:
 def in_turns(stores: list[Loaded], row: Row, settle_seconds: int, options: Any) -> list[dict[str, Any]]:
     """The stores also take turns in being the first."""
     cells = {store: cell_of(store, [] if options.quick else warm_up(store, row, settle_seconds, options)) for store in stores}
-    fsyncs = {store: store.store.fsyncs() for store in stores if row.workload in ("put", "cas", "counter", "free-lock", "lock")}
+    fsyncs = {store: store.store.fsyncs() for store in stores if row.workload in ("put", "cas", "counter", "rate", "free-lock", "lock")}
     with profiled(stores, row.name, options):
         for number in range(options.rounds):
             first = number % len(stores)

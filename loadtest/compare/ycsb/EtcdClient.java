@@ -18,6 +18,7 @@ import io.etcd.jetcd.watch.WatchEvent;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -110,6 +111,23 @@ public final class EtcdClient implements StoreClient {
     @Override
     public void increment(String key) {
         update(key, number -> Long.toString(Long.parseLong(number) + 1));
+    }
+
+    /** The same algorithm as Kvorum's, by this machine's clock. The key holds the microsecond at which the bucket is full. */
+    @Override
+    public void admit(String key, long perDay) {
+        long day = TimeUnit.DAYS.toMicros(1);
+        update(key, fullAt -> {
+            long now = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+            long next = Math.max(Long.parseLong(fullAt), now) + day / perDay;
+            Round.require(next - now <= day, "the limit is exceeded");
+            return Long.toString(next);
+        });
+    }
+
+    @Override
+    public void createLimit(String key) {
+        putText(key, "0");
     }
 
     @Override

@@ -5,6 +5,8 @@ import io.kvorum.api.Kvorum;
 import io.kvorum.api.ListOptions;
 import io.kvorum.api.Value;
 import io.kvorum.api.WriteOptions;
+import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -74,6 +76,11 @@ public final class KvorumClient implements StoreClient {
     }
 
     @Override
+    public void admit(String key, long perDay) {
+        Round.require(RateLimits.allows(kv, key, perDay), "the limit is exceeded");
+    }
+
+    @Override
     public Runnable lock(String name) {
         return kv.lock(name)::close;
     }
@@ -86,5 +93,28 @@ public final class KvorumClient implements StoreClient {
     @Override
     public AutoCloseable watch(String prefix, Consumer<String> listener) {
         return kv.watch(prefix, event -> event.entry().ifPresent(entry -> listener.accept(entry.text())));
+    }
+
+    /** Calls {@code rateLimit} by name, so that this file also compiles against a baseline whose client lacks it. */
+    private static final class RateLimits {
+        private static final Duration DAY = Duration.ofDays(1);
+        private static final Method CALL = method(Kvorum.class, "rateLimit", String.class, long.class, Duration.class);
+        private static final Method ALLOWED = method(CALL.getReturnType(), "allowed");
+
+        private static Method method(Class<?> owner, String name, Class<?>... parameters) {
+            try {
+                return owner.getMethod(name, parameters);
+            } catch (NoSuchMethodException e) {
+                throw new IllegalStateException("this client has no rate limits; leave out the rows rate-*", e);
+            }
+        }
+
+        static boolean allows(Kvorum kv, String key, long perDay) {
+            try {
+                return (Boolean) ALLOWED.invoke(CALL.invoke(kv, key, perDay, DAY));
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException(String.valueOf(e.getCause()), e);
+            }
+        }
     }
 }

@@ -32,6 +32,12 @@ interface StoreClient {
     /** Adds 1 to an existing number atomically. */
     void increment(String key);
 
+    /** Prepares the key of a rate limit, if the store needs that. */
+    default void createLimit(String key) {}
+
+    /** Takes a token from a bucket that gains so many a day, and holds as many. Throws if none is left. */
+    void admit(String key, long perDay);
+
     /** Waits for a lock, and returns what releases it. Only one thread of a client may use locks at a time. */
     Runnable lock(String name);
 

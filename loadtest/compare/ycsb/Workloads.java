@@ -19,6 +19,9 @@ final class Workloads {
     private static final int LARGE_KEYS = 8;
     private static final int LARGE_CALLERS = 2;
 
+    /** More than a run makes, so that every call is admitted and writes. */
+    private static final long CALLS_PER_DAY = 100_000_000;
+
     interface Workload {
         /** Adds its callers to the round, and runs it. */
         Round run(Round round) throws Exception;
@@ -47,6 +50,7 @@ final class Workloads {
             case "get" -> closedLoop(callers, values(arguments)::getAny);
             case "cas" -> round -> round.closedLoop(callers, () -> new CompareAndSets(store, number(arguments, "writes"))).run();
             case "counter" -> counter(callers, "counter/" + arguments.get("row"));
+            case "rate" -> rateLimit(callers, "rate/" + arguments.get("row"));
             case "free-lock" -> round -> round.closedLoop(callers, this::ownLock).run();
             case "lock" -> locks(callers, arguments);
             case "watch" -> round -> watch(round, callers);
@@ -62,6 +66,11 @@ final class Workloads {
     private Workload counter(int callers, String key) {
         loadOnce(key, () -> new Round(Duration.ZERO).times(1, 1, () -> store.putJson(key, "0")));
         return closedLoop(callers, () -> store.increment(key));
+    }
+
+    private Workload rateLimit(int callers, String key) {
+        loadOnce(key, () -> new Round(Duration.ZERO).times(1, 1, () -> store.createLimit(key)));
+        return closedLoop(callers, () -> store.admit(key, CALLS_PER_DAY));
     }
 
     private Round.Call ownLock() {

@@ -1,12 +1,15 @@
 """Runs the reservation and the FastAPI and Express endpoints of develop/idempotency.md as they stand: endpoints.py NODE_MODULES
 
+It also runs the rate limits of develop/counters.md.
 .ci/languages runs this from the repository's root. The Spring endpoint is in the Spring Boot example, whose ShopTest makes the same calls.
 """
 
 import asyncio
+import math
 import os
 import re
 import runpy
+import subprocess
 import sys
 import tempfile
 import uuid
@@ -14,10 +17,12 @@ from contextlib import suppress
 from pathlib import Path
 
 import httpx
+from fastapi import Depends, FastAPI, HTTPException
 
 from kvorum import AsyncKvorum, Kvorum
 
 PAGE = Path("src/docs/develop/idempotency.md").read_text()
+RATE_LIMITS = Path("src/docs/develop/counters.md").read_text().partition("## Limit a rate")[2].partition("\n## ")[0]
 PATIENCE_SECONDS = 60
 TEA = {"item": "tea", "count": 2}
 
@@ -93,8 +98,8 @@ const server = app.listen(0, '127.0.0.1', () => console.log(server.address().por
 """
 
 
-def sample(language: str) -> str:
-    (code,) = re.findall(rf"(?s)```{language}\n(.*?)```", PAGE)
+def sample(language: str, page: str = PAGE) -> str:
+    (code,) = re.findall(rf"(?s)```{language}\n(.*?)```", page)
     return str(code)
 
 
@@ -176,12 +181,36 @@ async def check_express(work: Path, kv: AsyncKvorum) -> None:
         await server.wait()
 
 
+def check_rate_limit_commands() -> None:
+    """Each command prints what its comment shows, where an ellipsis stands for anything."""
+    commands = re.findall(r"(?m)^(curl .*?) +# (.*)$", RATE_LIMITS)
+    assert len(commands) == RATE_LIMITS.count("curl ") > 0
+    node, user = os.environ["TEST_NODES"].split()[0], uuid.uuid4().hex
+    for command, shown in commands:
+        script = command.replace("localhost:8080", node).replace("ada", user)
+        printed = subprocess.check_output(["bash", "-c", script], text=True).replace(user, "ada")
+        assert re.fullmatch(".*".join(map(re.escape, shown.split("…"))), printed.strip()), f"{command} printed {printed}"
+
+
+async def check_rate_limit_endpoint(kv: AsyncKvorum) -> None:
+    app, user = FastAPI(), uuid.uuid4().hex
+    names = {"app": app, "kv": kv, "current_user": lambda: user, "math": math, "Depends": Depends, "HTTPException": HTTPException}
+    exec(sample("python", RATE_LIMITS), names)
+    async with httpx.AsyncClient(transport=httpx.ASGITransport(app), base_url="http://localhost") as shop:
+        assert (await shop.get("/search")).json() == {"remaining": 9}
+        while (response := await shop.get("/search")).status_code == 200:
+            pass
+        assert response.status_code == 429 and 1 <= int(response.headers["Retry-After"]) <= 6, response
+
+
 async def main(python: Path, javascript: Path) -> None:
     async with AsyncKvorum(os.environ["TEST_NODES"], timeout=30) as kv:
         await asyncio.wait_for(asyncio.gather(check_fastapi(python, kv), check_express(javascript, kv)), PATIENCE_SECONDS)
+        await asyncio.wait_for(check_rate_limit_endpoint(kv), PATIENCE_SECONDS)
 
 
 if __name__ == "__main__":
     check_reservation()
+    check_rate_limit_commands()
     with tempfile.TemporaryDirectory() as python, tempfile.TemporaryDirectory() as javascript:
         asyncio.run(main(Path(python), Path(javascript)))

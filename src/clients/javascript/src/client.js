@@ -13,6 +13,7 @@ import {
   ADD_OPTIONS,
   EXPIRY_OPTIONS,
   Operation,
+  RATE_LIMIT_OPTIONS,
   READ_OPTIONS,
   WRITE_OPTIONS,
 } from './operations.js';
@@ -31,6 +32,7 @@ import { openWatch, WATCH_OPTIONS } from './watch.js';
 /** @import { MirrorOptions } from './mirror.js' */
 /** @import { OnceOptions } from './once.js' */
 /** @import { AddOptions, ExpiryOptions, ReadOptions, WriteOptions } from './operations.js' */
+/** @import { RateLimitDecision, RateLimitOptions } from './operations.js' */
 /** @import { PendingWatch, WatchOptions } from './watch.js' */
 
 /**
@@ -186,6 +188,18 @@ export class Kvorum {
     const [write, call] = splitOptions(options, ADD_OPTIONS);
     const entry = await this.#execute(Operation.add(key, amount, write), call);
     return entry?.value;
+  }
+
+  /**
+   * Takes `cost` tokens from a bucket that gains `rate` in each period, up to `burst`. A refusal
+   * throws nothing, so check `allowed`.
+   * @param {string} key
+   * @param {RateLimitOptions & CallOptions} options
+   */
+  async rateLimit(key, options) {
+    const [limit, call] = splitOptions(options, RATE_LIMIT_OPTIONS);
+    const { decision } = await this.#admit(Operation.rateLimit(key, limit), call);
+    return /** @type {RateLimitDecision} */ (decision);
   }
 
   /**
@@ -387,13 +401,20 @@ export class Kvorum {
    * @param {Operation} operation
    * @param {CallOptions} options
    */
-  async #execute(operation, { timeout, signal }) {
+  async #execute(operation, options) {
+    return (await this.#admit(operation, options)).entry;
+  }
+
+  /**
+   * @param {Operation} operation
+   * @param {CallOptions} options
+   */
+  #admit(operation, { timeout, signal }) {
     const dispatcher = this.#dispatcher;
-    const { entry } = await dispatcher.admit(
+    return dispatcher.admit(
       (ticket) => dispatcher.execute(operation, { timeout, signal, ticket }),
       [operation.key],
     );
-    return entry;
   }
 
   /**

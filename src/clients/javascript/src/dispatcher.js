@@ -136,6 +136,8 @@ export class Dispatcher {
     const result = await (options.queue
       ? this.#runQueued(operation, options.queue, options)
       : this.start(operation, options).result);
+    const decision = operation.toDecision(result);
+    if (decision) return { decision };
     throwIfFailed(result, options);
     return { entry: operation.toEntry(result), text: result.text };
   }

@@ -28,6 +28,8 @@ export { Watch } from './watch.js';
 /** @typedef {import('./operations.js').WriteOptions} WriteOptions */
 /** @typedef {import('./operations.js').ExpiryOptions} ExpiryOptions */
 /** @typedef {import('./operations.js').AddOptions} AddOptions */
+/** @typedef {import('./operations.js').RateLimitOptions} RateLimitOptions */
+/** @typedef {import('./operations.js').RateLimitDecision} RateLimitDecision */
 /** @typedef {import('./client.js').ListOptions} ListOptions */
 /** @typedef {import('./locks.js').LockOptions} LockOptions */
 /** @typedef {import('./once.js').OnceOptions} OnceOptions */

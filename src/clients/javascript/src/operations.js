@@ -3,6 +3,7 @@
 import { checkDuration, checkFlag, checkOptions, checkType, typeName } from './arguments.js';
 import { utf8Length } from './bytes.js';
 import { encodeValue, Entry } from './entry.js';
+import { ConditionFailedError } from './errors.js';
 import { parse, stringify } from './json.js';
 
 /** @import { Result } from './call.js' */
@@ -35,9 +36,26 @@ import { parse, stringify } from './json.js';
 /** @typedef {ExpiryOptions & VersionOptions} WriteOptions */
 /** @typedef {ExpiryOptions & { min?: number | bigint, max?: number | bigint }} AddOptions */
 
+/**
+ * @typedef {object} RateLimitOptions
+ * @property {number} rate the tokens gained in each period
+ * @property {number} per the period in milliseconds
+ * @property {number} [burst] the tokens in a full bucket; by default the rate
+ * @property {number} [cost] the tokens that the call takes; by default 1
+ * @property {number | string} [w] how many replicas must store the write, such as 2 or 'all'
+ */
+
+/**
+ * @typedef {object} RateLimitDecision
+ * @property {boolean} allowed whether the call was admitted. If not, it has consumed nothing
+ * @property {number} remaining the whole tokens left after the call
+ * @property {number} retryAfter the milliseconds until the same call would be admitted; 0 if it was
+ */
+
 export const READ_OPTIONS = ['r', 'linearizable'];
 export const EXPIRY_OPTIONS = ['ttl', 'expires', 'w'];
 export const ADD_OPTIONS = [...EXPIRY_OPTIONS, 'min', 'max'];
+export const RATE_LIMIT_OPTIONS = ['rate', 'per', 'burst', 'cost', 'w'];
 export const WRITE_OPTIONS = [
   ...EXPIRY_OPTIONS,
   'keepTtl',
@@ -54,7 +72,7 @@ const FLAG_FIELDS = new Map([
   ['ifAbsent', { name: 'ifNoneMatch', value: '*' }],
   ['ifPresent', { name: 'ifMatch', value: '*' }],
 ]);
-const ATOMIC_FIELDS = ['ifMatch', 'ifNoneMatch', 'add', 'take'];
+const ATOMIC_FIELDS = ['ifMatch', 'ifNoneMatch', 'add', 'rate', 'take'];
 
 /** One request of a batch. The static methods take the arguments of the client's methods. */
 export class Operation {
@@ -76,9 +94,10 @@ export class Operation {
     /** The operation as a line of NDJSON. */
     this.line = toLine({ op, key, ...fields }, value);
     this.bytes = utf8Length(this.line);
-    /** Whether the operation has no condition, and is neither an add nor a take. */
+    /** Whether the operation has no condition, and is no add, rate limit or take. */
     this.plain = !ATOMIC_FIELDS.some((name) => name in fields);
-    this.isAdd = 'add' in fields;
+    /** Whether it is an add or a rate limit, any number of which share a round. */
+    this.isAdd = 'add' in fields || 'rate' in fields;
   }
 
   /**
@@ -128,10 +147,35 @@ export class Operation {
 
   /**
    * @param {string} key
+   * @param {RateLimitOptions} options
+   */
+  static rateLimit(key, options) {
+    const fields = toFields(options, RATE_LIMIT_OPTIONS);
+    checkInteger('rate', fields.rate);
+    return new Operation('patch', key, { ...fields, per: `${checkDuration('per', fields.per)}ms` });
+  }
+
+  /**
+   * @param {string} key
    * @param {WriteOptions} [options]
    */
   static take(key, options = {}) {
     return new Operation('delete', key, { take: true, ...toFields(options, WRITE_OPTIONS) });
+  }
+
+  /**
+   * Returns the decision of a rate limit, which may be a refusal. It is undefined if the call has
+   * failed, or is of another kind.
+   * @param {Result} result
+   * @returns {RateLimitDecision | undefined}
+   */
+  toDecision({ document, error }) {
+    if (!('rate' in this.#fields)) return undefined;
+    if (error instanceof ConditionFailedError) {
+      const { remaining, retryAfterMs } = error.problem;
+      return { allowed: false, remaining, retryAfter: retryAfterMs };
+    }
+    return document && { allowed: true, remaining: document.remaining, retryAfter: 0 };
   }
 
   /**
@@ -154,6 +198,7 @@ export class Operation {
 export class Outcome {
   #operation;
   #result;
+  #decision;
 
   /**
    * @param {Operation} operation
@@ -161,10 +206,11 @@ export class Outcome {
    */
   constructor(operation, { document, error }) {
     this.#operation = operation;
-    this.#result = { document, error };
+    this.#decision = operation.toDecision({ document, error });
+    this.#result = this.#decision ? {} : { document, error };
     this.key = operation.key;
-    this.failure = error;
-    this.succeeded = !error;
+    this.failure = this.#result.error;
+    this.succeeded = !this.failure;
   }
 
   /**
@@ -173,6 +219,12 @@ export class Outcome {
    */
   get entry() {
     return this.#operation.toEntry(this.#result);
+  }
+
+  /** The decision of a rate limit. Reading it throws the failure, if any, but a refusal is none. */
+  get decision() {
+    if (this.#decision) return this.#decision;
+    throw this.failure ?? new TypeError('Only a rate limit has a decision; use entry instead');
   }
 }
 
@@ -231,7 +283,7 @@ function toField(name, value) {
   if (value === undefined || value === null) return undefined;
   if (FLAG_FIELDS.has(name)) return checkFlag(name, value) ? FLAG_FIELDS.get(name) : undefined;
   if (name === 'ttl') return { name, value: `${Math.ceil(checkDuration(name, value))}ms` };
-  if (name === 'min' || name === 'max') checkInteger(name, value);
+  if (['min', 'max', 'burst', 'cost'].includes(name)) checkInteger(name, value);
   if (name === 'expires' && !(typeName(value) === 'Date' && Number(value) >= 0)) {
     throw new TypeError(`expires must be a valid Date after 1970, got ${value}`);
   }

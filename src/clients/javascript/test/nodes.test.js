@@ -109,6 +109,19 @@ test('a large batch, and a list of several pages', async (t) => {
   assert.deepEqual(outcomes.map((outcome) => outcome.failure?.code ?? outcome.entry?.value), [2, 'not_a_number', 2, undefined]);
 });
 
+test('the refusal of a rate limit is a decision', async (t) => {
+  const [kv, key, limit] = [connect(t), newKey(), { rate: 1, per: 3_600_000, burst: 3 }];
+  assert.deepEqual(await kv.rateLimit(key, { ...limit, cost: 2 }), { allowed: true, remaining: 1, retryAfter: 0 });
+  const { allowed, remaining, retryAfter } = await kv.rateLimit(key, { ...limit, cost: 2 });
+  assert(!allowed && remaining === 1 && retryAfter > 1_800_000 && retryAfter <= 3_600_000);
+  const call = Operation.rateLimit(key, limit);
+  const [first, second, , third] = await kv.batch([call, call, Operation.put(key, 7), call]);
+  assert.deepEqual([first.decision.allowed, second.succeeded, second.decision.allowed], [true, true, false]);
+  assert.throws(() => third.decision, { code: 'not_a_rate_limit' });
+  await assert.rejects(kv.rateLimit(key, { ...limit, cost: 4 }), RejectedError);
+  await assert.rejects(kv.rateLimit(key, { ...limit, cost: NaN }), RangeError);
+});
+
 test('a watch resumes from an id', async (t) => {
   const [kv, key] = [connect(t), newKey()];
   const since = (await (await kv.watch(key, { allEvents: true })).next()).value?.id;

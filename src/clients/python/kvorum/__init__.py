@@ -19,6 +19,7 @@ from ._events import WatchEvent
 from ._lock import AsyncFencedLock, FencedLock
 from ._mirror import Mirror, MirrorStatus
 from ._operations import Operation, Outcome
+from ._rate_limit import RateLimitDecision
 from ._update import DELETE
 from ._values import Entry
 from ._watch import AsyncWatch, Watch
@@ -41,6 +42,7 @@ __all__ = [
     "MirrorStatus",
     "Operation",
     "Outcome",
+    "RateLimitDecision",
     "RejectedError",
     "ResultNotStoredError",
     "SiblingsError",

@@ -19,6 +19,7 @@ from ._mirror import Mirror, MirrorOptions, MirrorState, MirrorStatus
 from ._once import DEFAULT_TTL, Once
 from ._opening import Opening, OpeningWatch
 from ._operations import UNSET, Operation, Outcome, Quorum, Unset
+from ._rate_limit import RateLimitDecision
 from ._session import Session
 from ._settings import File, Settings
 from ._time import Duration
@@ -255,6 +256,24 @@ class AsyncKvorum:
         entry = await self._call(operation, timeout)
         assert entry
         return int(entry.value)
+
+    async def rate_limit(
+        self,
+        key: str,
+        rate: int,
+        per: Duration,
+        *,
+        burst: int | None = None,
+        cost: int = 1,
+        w: Quorum | None = None,
+        timeout: Duration | None = None,
+    ) -> RateLimitDecision:
+        """Takes `cost` tokens from a bucket that gains `rate` in each period, up to `burst`.
+
+        The burst defaults to the rate. A refusal raises nothing, but the decision is false.
+        """
+        operation = Operation.rate_limit(key, rate, per, burst=burst, cost=cost, w=w)
+        return await self._session().decide(operation, self._settings.resolve_timeout(timeout))
 
     async def take(
         self,

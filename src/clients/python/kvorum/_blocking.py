@@ -17,6 +17,7 @@ from ._lock import FencedLock, create_acquisition
 from ._mirror import Mirror, MirrorOptions, MirrorState, MirrorStatus
 from ._once import DEFAULT_TTL, Once
 from ._operations import UNSET, Operation, Outcome, Quorum, Unset
+from ._rate_limit import RateLimitDecision
 from ._session import Session
 from ._sessions import Sessions
 from ._settings import File, Settings
@@ -278,6 +279,24 @@ class Kvorum:
         entry = self._call(operation, timeout)
         assert entry
         return int(entry.value)
+
+    def rate_limit(
+        self,
+        key: str,
+        rate: int,
+        per: Duration,
+        *,
+        burst: int | None = None,
+        cost: int = 1,
+        w: Quorum | None = None,
+        timeout: Duration | None = None,
+    ) -> RateLimitDecision:
+        """Takes `cost` tokens from a bucket that gains `rate` in each period, up to `burst`.
+
+        The burst defaults to the rate. A refusal raises nothing, but the decision is false.
+        """
+        operation = Operation.rate_limit(key, rate, per, burst=burst, cost=cost, w=w)
+        return self._sessions.run(Session.decide, operation, self._settings.resolve_timeout(timeout))
 
     def take(
         self,

@@ -10,6 +10,7 @@ from enum import Enum
 from typing import Final
 
 from ._errors import Json, KvorumError, Result
+from ._rate_limit import RateLimitDecision, decision_of
 from ._time import Duration, to_seconds
 from ._values import Entry, decode_entry, encode_value, to_json
 
@@ -53,12 +54,13 @@ class Operation:
 
     @property
     def is_plain(self) -> bool:
-        """Whether it has no condition, and is neither an add nor a take."""
-        return self.options.keys().isdisjoint(("ifMatch", "ifNoneMatch", "add", "take"))
+        """Whether it has no condition, and is no add, rate limit or take."""
+        return self.options.keys().isdisjoint(("ifMatch", "ifNoneMatch", "add", "rate", "take"))
 
     @property
     def is_add(self) -> bool:
-        return "add" in self.options
+        """Whether it is an add or a rate limit, any number of which share a round."""
+        return "add" in self.options or "rate" in self.options
 
     @staticmethod
     def get(key: str, *, r: Quorum | None = None, linearizable: bool = False) -> Operation:
@@ -133,6 +135,20 @@ class Operation:
         return Operation("patch", key, options)
 
     @staticmethod
+    def rate_limit(
+        key: str,
+        rate: int,
+        per: Duration,
+        *,
+        burst: int | None = None,
+        cost: int = 1,
+        w: Quorum | None = None,
+    ) -> Operation:
+        period = f"{to_seconds('per', per) * 1000:.3f}ms"
+        options: Json = {"rate": rate, "per": period, "burst": burst, "cost": cost, "w": w}
+        return Operation("patch", key, options)
+
+    @staticmethod
     def take(
         key: str,
         *,
@@ -154,6 +170,7 @@ class Outcome:
     key: str
     failure: KvorumError | None
     _entry: Entry | None = field(repr=False)
+    _decision: RateLimitDecision | None = field(default=None, repr=False)
 
     @property
     def succeeded(self) -> bool:
@@ -166,8 +183,19 @@ class Outcome:
             raise self.failure
         return self._entry
 
+    @property
+    def decision(self) -> RateLimitDecision:
+        """The decision of a rate limit. Raises the failure, if any, but a refusal is none."""
+        if self.failure:
+            raise self.failure
+        if self._decision is None:
+            raise TypeError("Only a rate limit has a decision; use entry for this operation")
+        return self._decision
+
 
 def outcome_of(operation: Operation, result: Result) -> Outcome:
+    if "rate" in operation.options and (decision := decision_of(result)) is not None:
+        return Outcome(operation.key, None, None, decision)
     if isinstance(result, KvorumError):
         return Outcome(operation.key, None if result.code == "not_found" else result, None)
     if operation.op == "delete" and "take" not in operation.options:

@@ -14,7 +14,8 @@ from ._errors import KvorumError, closed_error
 from ._fairness import LockPlace, OnceCallers, RecentKeys, Turns, UpdatePacing
 from ._key_order import KeyOrder
 from ._lock_wait import LockWaits
-from ._operations import Operation, outcome_of
+from ._operations import Operation, Outcome, outcome_of
+from ._rate_limit import RateLimitDecision
 from ._request import Request
 from ._runtime import Condition, Runtime, Work
 from ._settings import Settings
@@ -150,6 +151,11 @@ class Session:
         ticket = Ticket((operation.key,))
         return await self.admit(lambda: self.execute(operation, timeout, ticket), ticket)
 
+    async def decide(self, rate_limit: Operation, timeout: float) -> RateLimitDecision:
+        ticket = Ticket((rate_limit.key,))
+        outcome = await self.admit(lambda: self._outcome(rate_limit, timeout, ticket), ticket)
+        return outcome.decision
+
     async def execute(
         self,
         operation: Operation,
@@ -159,10 +165,15 @@ class Session:
         is_urgent: bool = False,
     ) -> Entry | None:
         """Runs one operation of a call that was admitted, and raises its failure."""
+        return (await self._outcome(operation, timeout, ticket, is_urgent=is_urgent)).entry
+
+    async def _outcome(
+        self, operation: Operation, timeout: float, ticket: Ticket | None, *, is_urgent: bool = False
+    ) -> Outcome:
         request = Request(self.transport, timeout, operation=operation)
         await self.send([request], ticket, is_urgent=is_urgent)
         assert request.result is not None
-        return outcome_of(operation, request.result).entry
+        return outcome_of(operation, request.result)
 
     async def send(
         self, requests: list[Request], ticket: Ticket | None = None, *, is_urgent: bool = False

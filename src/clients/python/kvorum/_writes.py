@@ -17,7 +17,13 @@ from ._errors import Json, KvorumError, Result, UnavailableError, UnknownOutcome
 from ._time import now
 
 # A round stores these refusals in a receipt, so that no earlier attempt can still apply.
-_CODES_WITH_RECEIPT = {"precondition_failed", "not_found", "not_a_number", "overflow"}
+_CODES_WITH_RECEIPT = {
+    "precondition_failed",
+    "not_found",
+    "not_a_number",
+    "overflow",
+    "not_a_rate_limit",
+}
 _BAD_TIME_CODES = {"id_too_old", "clock_skew"}
 _NO_ID_CODES = {"needs_lww", "level_not_reached"}
 REFUSED_ID_CODES = _BAD_TIME_CODES | _NO_ID_CODES

@@ -26,6 +26,7 @@ from kvorum import (
     LockHeldError,
     LockLostError,
     Operation,
+    RateLimitDecision,
     RejectedError,
     ResultNotStoredError,
     SiblingsError,
@@ -210,6 +211,23 @@ def test_a_large_batch_and_a_list_of_several_pages(kv: Kvorum, key: str) -> None
         outcome.failure.code if outcome.failure else outcome.entry and outcome.entry.value
         for outcome in outcomes
     ] == [2, "not_a_number", 2, None]
+
+
+def test_the_refusal_of_a_rate_limit_is_a_decision(kv: Kvorum, key: str) -> None:
+    async def refused() -> RateLimitDecision:
+        async with AsyncKvorum(os.environ["TEST_NODES"], timeout=LONG) as client:
+            return await client.rate_limit(key, 3, timedelta(hours=3), cost=2)
+
+    assert kv.rate_limit(key, 1, 3600, burst=3, cost=2) == RateLimitDecision(True, 1, 0)
+    decision = asyncio.run(refused())
+    assert not decision and decision.remaining == 1 and 1800 < decision.retry_after <= 3600
+    call = Operation.rate_limit(key, 3, 3 * 3600)
+    first, second, _, third = kv.batch([call, call, Operation.put(key, 7), call])
+    assert first.decision and second.succeeded and not second.decision
+    assert third.failure and third.failure.code == "not_a_rate_limit"
+    assert kv.rate_limit(f"{key}other", 1, 0.07)
+    with pytest.raises(RejectedError, match="at most the burst"):
+        kv.rate_limit(key, 1, 60, cost=2)
 
 
 def test_a_batch_goes_on_after_values_that_are_too_large(kv: Kvorum, key: str) -> None:

@@ -161,7 +161,7 @@ public record RateLimit(long rate, long perMillis, long burst, long cost) {
         return new Decision(
                 refill.subtract(after).divide(BigInteger.valueOf(perMillis)).longValueExact(),
                 isAdmitted ? 0 : atMillis - nowMillis + millis(lacking),
-                after.equals(owed) && (!isAdmitted || cost == 0) ? null : stored(atMillis, after),
+                after.equals(owed) ? null : stored(atMillis, after),
                 atMillis + Math.max(MIN_TTL_MILLIS, millis(after)));
     }
 

@@ -182,8 +182,10 @@ class AccountNodesTest {
                 .isEqualTo(403);
         assertThat(List.of(
                         Http.patch(url("/kv/drop/1?add=1"), AUTH, drop),
+                        Http.patch(url("/kv/drop/1?rate=1&per=1s"), AUTH, drop),
                         Http.delete(url("/kv/drop/1?take=true"), AUTH, drop),
                         Http.patch(url("/kv/shop/1?add=1"), AUTH, drop),
+                        Http.patch(url("/kv/shop/1?rate=1&per=1s&cost=0"), AUTH, drop),
                         Http.delete(url("/kv/shop/1?take=true"), AUTH, drop)))
                 .extracting(Response::status)
                 .containsOnly(403);

@@ -152,6 +152,8 @@ class QuotaNodesTest extends CliTest {
             assertRefused(Http.put(url + "?" + id(), "v"));
             assertRefused(Http.patch(url + "?add=1"));
             assertRefused(Http.patch(url + "?add=1&" + id()));
+            assertRefused(Http.patch(url + "?rate=1&per=1s"));
+            assertThat(Http.patch(url + "?rate=1&per=1s&cost=0").status()).isEqualTo(200);
             assertThat(Http.put(url, "v", "If-Match", "*").status()).isEqualTo(412);
         }
         assertRefused(catchThrowable(() -> kv.put("closed/k", "v")));

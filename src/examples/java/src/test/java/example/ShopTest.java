@@ -13,7 +13,6 @@ import io.kvorum.api.Kvorum;
 import io.kvorum.embedded.KvorumNode;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -81,32 +80,15 @@ class ShopTest {
     }
 
     @Test
-    void a_rate_limit_survives_refunds_and_resets() {
+    void a_rate_limit_admits_its_burst_and_then_refuses() {
         RateLimit limit = new RateLimit(kv);
-        Instant now = Instant.ofEpochSecond(90);
-        // A counter that was set by hand has no expiry.
-        kv.put("rate:ada:1", 100);
-        RateLimit.Decision refused = decided(limit, now);
-        assertEquals(new RateLimit.Decision(false, Instant.ofEpochSecond(120), null), refused);
-        limit.refund(refused);
-        assertEquals(Optional.of(100), kv.get("rate:ada:1", Integer.class));
-
-        RateLimit.Decision next = decided(limit, refused.windowEnd());
-        assertTrue(kv.getEntry(next.chargedKey()).orElseThrow().expires().isPresent());
-
-        limit.refund(new RateLimit.Decision(true, now, "rate:ada:0"));
-        assertEquals(Optional.empty(), kv.get("rate:ada:0"));
-        kv.delete("rate:ada:1");
-        assertTrue(decided(limit, now).allowed());
-    }
-
-    /** Skips the requests that failed open because this machine is slow. */
-    private static RateLimit.Decision decided(RateLimit limit, Instant now) {
-        return Stream.generate(() -> limit.charge("ada", now))
-                .limit(90)
-                .filter(decision -> !decision.allowed() || decision.chargedKey() != null)
-                .findFirst()
-                .orElseThrow();
+        // On a slow machine, further requests pass because the bucket refills or they fail open.
+        long admitted = Stream.generate(() -> limit.allows("ada"))
+                .limit(1_000)
+                .takeWhile(allowed -> allowed)
+                .count();
+        assertTrue(100 <= admitted && admitted < 1_000, admitted + " were admitted");
+        assertTrue(limit.allows("alan"));
     }
 
     @Test
@@ -117,7 +99,7 @@ class ShopTest {
                 .build()) {
             node.close();
             assertFalse(new Settings(cutOff, key -> {}).isOn("gifts"));
-            assertTrue(new RateLimit(cutOff).charge("ada", Instant.EPOCH).allowed());
+            assertTrue(new RateLimit(cutOff).allows("ada"));
         }
     }
 
