@@ -275,7 +275,7 @@ class ArchitectureTest {
         Pattern published = Pattern.compile(".*\\.(CoordinatorService\\.(members|peers|paxos|storage)"
                 + "|Members\\.(levels|startup)|LevelMonitor\\.(levels|isReached)|StartupGate\\.(isOver|requireOpen)"
                 + "|Peers\\.(settings|link|isLearning|reportsTopology|noteResponse)"
-                + "|PaxosCoordinator\\.requirePossible|OwnStorage\\.onFrontLoop)");
+                + "|PaxosCoordinator\\.(requirePossible|requireRateLimits)|OwnStorage\\.onFrontLoop)");
         noClasses()
                 .that()
                 .haveNameMatching(

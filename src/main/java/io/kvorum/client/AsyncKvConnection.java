@@ -108,12 +108,12 @@ public final class AsyncKvConnection {
     }
 
     /** See {@link KvClient#rateLimit(String, long, Duration)}. */
-    public CompletionStage<RateLimitDecision> rateLimit(String key, long rate, Duration per) {
+    public CompletionStage<RateLimitResult> rateLimit(String key, long rate, Duration per) {
         return connection.stage(() -> client.rateLimit(key, rate, per));
     }
 
-    /** See {@link KvClient#rateLimit(String, long, Duration, RateLimitOptions)}. */
-    public CompletionStage<RateLimitDecision> rateLimit(String key, long rate, Duration per, RateLimitOptions options) {
+    /** See {@link KvClient#rateLimit(String, long, Duration, KvRateLimitOptions)}. */
+    public CompletionStage<RateLimitResult> rateLimit(String key, long rate, Duration per, KvRateLimitOptions options) {
         return connection.stage(() -> client.rateLimit(key, rate, per, options));
     }
 

@@ -18,7 +18,7 @@ public final class BatchOutcome {
 
     /** The refusal of a rate limit is a result. */
     static BatchOutcome failed(String key, KvClientException failure) {
-        RateLimitDecision refusal = ConditionFailedException.decisionOf(failure);
+        RateLimitResult refusal = ConditionFailedException.decisionOf(failure);
         return refusal != null ? of(key, refusal) : new BatchOutcome(key, null, failure);
     }
 
@@ -82,8 +82,8 @@ public final class BatchOutcome {
      * @throws KvClientException if the request failed
      * @throws ClassCastException if the request was of a different kind
      */
-    public RateLimitDecision decision() {
-        return result(RateLimitDecision.class);
+    public RateLimitResult decision() {
+        return result(RateLimitResult.class);
     }
 
     <T> T result(Class<T> type) {

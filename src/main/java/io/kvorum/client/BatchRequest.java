@@ -108,8 +108,8 @@ public final class BatchRequest {
                 (answer, none) -> Answers.add(answer));
     }
 
-    /** Creates a call of a rate limit; see {@link KvClient#rateLimit(String, long, Duration, RateLimitOptions)}. */
-    public static BatchRequest rateLimit(String key, long rate, Duration per, RateLimitOptions options) {
+    /** Creates a call of a rate limit; see {@link KvClient#rateLimit(String, long, Duration, KvRateLimitOptions)}. */
+    public static BatchRequest rateLimit(String key, long rate, Duration per, KvRateLimitOptions options) {
         return new BatchRequest(
                 KvRequest.rateLimit(key, rate, per, options),
                 client -> client.rateLimit(key, rate, per, options),

@@ -11,9 +11,9 @@ public final class ConditionFailedException extends ConflictException {
     private final String context;
     private final Long value;
     private final Instant expires;
-    private final transient RateLimitDecision decision;
+    private final transient RateLimitResult decision;
 
-    ConditionFailedException(Failure failure, String etag, String context, Long value, Instant expires, RateLimitDecision decision) {
+    ConditionFailedException(Failure failure, String etag, String context, Long value, Instant expires, RateLimitResult decision) {
         super(failure);
         this.value = value;
         this.expires = expires;
@@ -46,7 +46,7 @@ public final class ConditionFailedException extends ConflictException {
     }
 
     /** Returns the decision if the failure is a rate limit's refusal, which callers get as a result; otherwise null. */
-    static RateLimitDecision decisionOf(Throwable failure) {
+    static RateLimitResult decisionOf(Throwable failure) {
         return failure instanceof ConditionFailedException refusal ? refusal.decision : null;
     }
 }

@@ -127,9 +127,9 @@ public interface KvClient {
         return Future.failedFuture(new UnsupportedOperationException("This client does not support add()"));
     }
 
-    /** Takes one token from a rate limit whose burst is its rate; see {@link #rateLimit(String, long, Duration, RateLimitOptions)}. */
-    default Future<RateLimitDecision> rateLimit(String key, long rate, Duration per) {
-        return rateLimit(key, rate, per, RateLimitOptions.DEFAULT);
+    /** Takes one token from a rate limit whose burst is its rate; see {@link #rateLimit(String, long, Duration, KvRateLimitOptions)}. */
+    default Future<RateLimitResult> rateLimit(String key, long rate, Duration per) {
+        return rateLimit(key, rate, per, KvRateLimitOptions.DEFAULT);
     }
 
     /**
@@ -139,7 +139,7 @@ public interface KvClient {
      * @return the decision; a refusal is no failure. The future fails with a {@link ConflictException} with code
      *     {@code not_a_rate_limit} if the key holds something else
      */
-    default Future<RateLimitDecision> rateLimit(String key, long rate, Duration per, RateLimitOptions options) {
+    default Future<RateLimitResult> rateLimit(String key, long rate, Duration per, KvRateLimitOptions options) {
         return Future.failedFuture(new UnsupportedOperationException("This client does not support rateLimit()"));
     }
 

@@ -170,12 +170,12 @@ public final class KvConnection implements AutoCloseable {
     }
 
     /** See {@link KvClient#rateLimit(String, long, Duration)}. */
-    public RateLimitDecision rateLimit(String key, long rate, Duration per) {
+    public RateLimitResult rateLimit(String key, long rate, Duration per) {
         return call(() -> client.rateLimit(key, rate, per));
     }
 
-    /** See {@link KvClient#rateLimit(String, long, Duration, RateLimitOptions)}. */
-    public RateLimitDecision rateLimit(String key, long rate, Duration per, RateLimitOptions options) {
+    /** See {@link KvClient#rateLimit(String, long, Duration, KvRateLimitOptions)}. */
+    public RateLimitResult rateLimit(String key, long rate, Duration per, KvRateLimitOptions options) {
         return call(() -> client.rateLimit(key, rate, per, options));
     }
 

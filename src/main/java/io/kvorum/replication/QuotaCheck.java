@@ -5,7 +5,7 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.request.AnswerJson;
 import io.kvorum.request.Attempt;
-import io.kvorum.request.RateLimit;
+import io.kvorum.request.RateLimitCall;
 import io.kvorum.request.ReadRequest;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
@@ -57,7 +57,7 @@ final class QuotaCheck {
             case DELETE, TAKE, CHANGE_EXPIRY -> true;
             case PUT, REWRITE -> isEviction(request);
             case ADD -> false;
-            case RATE_LIMIT -> RateLimit.of(request.options()).cost() == 0;
+            case RATE_LIMIT -> RateLimitCall.of(request.options()).cost() == 0;
         };
     }
 

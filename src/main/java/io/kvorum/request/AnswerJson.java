@@ -230,7 +230,7 @@ public final class AnswerJson {
     public static byte[] admitted(WriteAnswer answer, String context) {
         Sibling shown = answer.versioned().last();
         FastJson json = begin(answer.key(), 0);
-        json.putName(RateLimit.REMAINING);
+        json.putName(RateLimitCall.REMAINING);
         json.put(shown.value().bytes());
         putExpires(json, shown.expiresMillis());
         return endWrite(json, answer, context, null);

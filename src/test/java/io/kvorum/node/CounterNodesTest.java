@@ -15,8 +15,8 @@ import io.kvorum.client.GetResult;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.PutOptions;
-import io.kvorum.client.RateLimitDecision;
-import io.kvorum.client.RateLimitOptions;
+import io.kvorum.client.RateLimitResult;
+import io.kvorum.client.KvRateLimitOptions;
 import io.kvorum.testing.Http;
 import io.kvorum.testing.TestNodes;
 import io.kvorum.version.Value;
@@ -178,10 +178,10 @@ class CounterNodesTest {
 
     @Test
     void a_rate_limit_admits_exactly_its_burst_whichever_nodes_are_asked() {
-        RateLimitOptions burst = RateLimitOptions.DEFAULT.burst(40);
-        List<RateLimitDecision> decisions = race(60, client -> client.rateLimit("limit", 1, HOUR, burst));
+        KvRateLimitOptions burst = KvRateLimitOptions.DEFAULT.burst(40);
+        List<RateLimitResult> decisions = race(60, client -> client.rateLimit("limit", 1, HOUR, burst));
 
-        assertThat(decisions.stream().filter(RateLimitDecision::allowed).map(RateLimitDecision::remaining))
+        assertThat(decisions.stream().filter(RateLimitResult::allowed).map(RateLimitResult::remaining))
                 .containsExactlyInAnyOrderElementsOf(LongStream.range(0, 40).boxed().toList());
         assertThat(decisions)
                 .filteredOn(decision -> !decision.allowed())
@@ -238,7 +238,7 @@ class CounterNodesTest {
         await(clients.get("http").put("ahead", Value.json(nextYear), PutOptions.DEFAULT));
 
         assertThat(await(clients.get("http").rateLimit("ahead", 1, HOUR)))
-                .isEqualTo(new RateLimitDecision(false, 0, HOUR));
+                .isEqualTo(new RateLimitResult(false, 0, HOUR));
         assertThat(await(clients.get("http").get("ahead")).expires()).isBefore(Instant.now().plus(HOUR.multipliedBy(2)));
     }
 
@@ -246,7 +246,7 @@ class CounterNodesTest {
     @ValueSource(strings = {"http", "bus"})
     void a_batch_decides_rate_limits_in_order_and_leaves_other_values_alone(String way) {
         String key = "limits-" + way;
-        BatchRequest call = BatchRequest.rateLimit(key, 1, HOUR, RateLimitOptions.DEFAULT);
+        BatchRequest call = BatchRequest.rateLimit(key, 1, HOUR, KvRateLimitOptions.DEFAULT);
         List<BatchOutcome> outcomes = await(clients.get(way)
                 .batch(List.of(
                         call,
@@ -256,7 +256,7 @@ class CounterNodesTest {
                         call,
                         BatchRequest.get(key))));
 
-        assertThat(outcomes.get(0).decision()).isEqualTo(new RateLimitDecision(true, 0, Duration.ZERO));
+        assertThat(outcomes.get(0).decision()).isEqualTo(new RateLimitResult(true, 0, Duration.ZERO));
         assertThat(outcomes.get(1).decision().allowed()).isFalse();
         assertThat(outcomes.get(2).failure().codeText()).isEqualTo("not_a_number");
         assertThat(outcomes.get(4).failure().codeText()).isEqualTo("not_a_rate_limit");

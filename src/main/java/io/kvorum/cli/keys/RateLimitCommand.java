@@ -6,12 +6,12 @@ import io.kvorum.cli.command.ExitStatusHelp;
 import io.kvorum.cli.command.KeyArgument;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.Format;
-import io.kvorum.client.RateLimitDecision;
-import io.kvorum.client.RateLimitOptions;
+import io.kvorum.client.RateLimitResult;
+import io.kvorum.client.KvRateLimitOptions;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.FailureCode.Exit;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.request.RateLimit;
+import io.kvorum.request.RateLimitCall;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import picocli.CommandLine.Command;
@@ -64,15 +64,15 @@ public final class RateLimitCommand extends ClientCommand {
     protected void execute() {
         String key = argument.key();
         Duration period = period();
-        RateLimitOptions options = new RateLimitOptions(quorum(w), target().timeout(), burst, cost);
-        RateLimitDecision decision = askKv(client -> client.rateLimit(key, rate, period, options));
+        KvRateLimitOptions options = new KvRateLimitOptions(quorum(w), target().timeout(), burst, cost);
+        RateLimitResult decision = askKv(client -> client.rateLimit(key, rate, period, options));
         long waitMillis = decision.retryAfter().toMillis();
         if (output.json()) {
             console()
                     .println(new JsonObject()
                             .put("allowed", decision.allowed())
-                            .put(RateLimit.REMAINING, decision.remaining())
-                            .put(RateLimit.RETRY_AFTER_MS, waitMillis)
+                            .put(RateLimitCall.REMAINING, decision.remaining())
+                            .put(RateLimitCall.RETRY_AFTER_MS, waitMillis)
                             .encodePrettily());
         } else if (decision.allowed()) {
             console().println(Long.toString(decision.remaining()));
@@ -88,7 +88,7 @@ public final class RateLimitCommand extends ClientCommand {
 
     private Duration period() {
         try {
-            return Duration.ofMillis(RateLimit.periodMillis("--per", per));
+            return Duration.ofMillis(RateLimitCall.periodMillis("--per", per));
         } catch (KvorumException e) {
             throw usage(e.getMessage());
         }

@@ -7,13 +7,13 @@ import io.kvorum.client.KeyEntry;
 import io.kvorum.client.KeyPage;
 import io.kvorum.client.KvClientException;
 import io.kvorum.client.PutResult;
-import io.kvorum.client.RateLimitDecision;
+import io.kvorum.client.RateLimitResult;
 import io.kvorum.client.Replicas;
 import io.kvorum.client.SiblingView;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.Outcome;
 import io.kvorum.request.Attempt;
-import io.kvorum.request.RateLimit;
+import io.kvorum.request.RateLimitCall;
 import io.kvorum.version.Dot;
 import io.kvorum.version.Value;
 import io.vertx.core.json.JsonArray;
@@ -96,18 +96,18 @@ public final class Answers {
     }
 
     /** Reads the response to a call that a rate limit has admitted. */
-    public static RateLimitDecision admitted(JsonObject answer) {
-        long remaining = Objects.requireNonNull(number(answer, RateLimit.REMAINING), RateLimit.REMAINING);
-        return new RateLimitDecision(true, remaining, Duration.ZERO);
+    public static RateLimitResult admitted(JsonObject answer) {
+        long remaining = Objects.requireNonNull(number(answer, RateLimitCall.REMAINING), RateLimitCall.REMAINING);
+        return new RateLimitResult(true, remaining, Duration.ZERO);
     }
 
     /** Reads the refusal of a rate limit; null for any other problem. */
-    private static RateLimitDecision refusalOrNull(JsonObject problem) {
-        Long remaining = number(problem, RateLimit.REMAINING);
-        Long waitMillis = number(problem, RateLimit.RETRY_AFTER_MS);
+    private static RateLimitResult refusalOrNull(JsonObject problem) {
+        Long remaining = number(problem, RateLimitCall.REMAINING);
+        Long waitMillis = number(problem, RateLimitCall.RETRY_AFTER_MS);
         return remaining == null || waitMillis == null
                 ? null
-                : new RateLimitDecision(false, remaining, Duration.ofMillis(waitMillis));
+                : new RateLimitResult(false, remaining, Duration.ofMillis(waitMillis));
     }
 
     public static DeleteResult delete(JsonObject answer) {

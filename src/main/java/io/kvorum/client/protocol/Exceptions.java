@@ -3,7 +3,7 @@ package io.kvorum.client.protocol;
 import io.kvorum.client.ConditionFailedException;
 import io.kvorum.client.ConflictException;
 import io.kvorum.client.KvClientException;
-import io.kvorum.client.RateLimitDecision;
+import io.kvorum.client.RateLimitResult;
 import io.kvorum.client.RejectedException;
 import io.kvorum.client.UnavailableException;
 import io.kvorum.client.UnknownOutcomeException;
@@ -21,7 +21,7 @@ public final class Exceptions {
     /** The constructor of {@link ConditionFailedException}. */
     @FunctionalInterface
     public interface ConditionFailed {
-        ConditionFailedException create(Failure failure, String etag, String context, Long value, Instant expires, RateLimitDecision decision);
+        ConditionFailedException create(Failure failure, String etag, String context, Long value, Instant expires, RateLimitResult decision);
     }
 
     /** One constructor for each type of exception. */
@@ -58,7 +58,7 @@ public final class Exceptions {
     }
 
     static ConditionFailedException conditionFailed(
-            Failure failure, String etag, String context, Long value, Instant expires, RateLimitDecision decision) {
+            Failure failure, String etag, String context, Long value, Instant expires, RateLimitResult decision) {
         return constructors().conditionFailed().create(failure, etag, context, value, expires, decision);
     }
 

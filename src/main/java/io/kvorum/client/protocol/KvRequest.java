@@ -6,7 +6,7 @@ import io.kvorum.client.GetOptions;
 import io.kvorum.client.ListOptions;
 import io.kvorum.client.PutOptions;
 import io.kvorum.client.QuorumLevel;
-import io.kvorum.client.RateLimitOptions;
+import io.kvorum.client.KvRateLimitOptions;
 import io.kvorum.client.RejectedException;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.request.Operation;
@@ -75,7 +75,7 @@ public record KvRequest(Operation operation, String key, Value value, RequestOpt
         return new KvRequest(Operation.PATCH, key, null, options, add.timeout());
     }
 
-    public static KvRequest rateLimit(String key, long rate, Duration per, RateLimitOptions limit) {
+    public static KvRequest rateLimit(String key, long rate, Duration per, KvRateLimitOptions limit) {
         RequestOptions options = RequestOptions.NONE
                 .with(RequestFields.RATE, rate)
                 .withText(RequestFields.PER, Objects.requireNonNull(per, "per"))

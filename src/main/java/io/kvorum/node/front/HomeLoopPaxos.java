@@ -28,6 +28,11 @@ final class HomeLoopPaxos implements PaxosCoordinator {
     }
 
     @Override
+    public void requireRateLimits() {
+        paxos.requireRateLimits();
+    }
+
+    @Override
     public Future<WriteAnswer> write(WriteRequest request, PreferenceList replicas) {
         return home.ask(new FrontMessages.PaxosWrite(request, replicas));
     }

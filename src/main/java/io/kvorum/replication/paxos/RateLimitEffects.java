@@ -2,8 +2,8 @@ package io.kvorum.replication.paxos;
 
 import io.kvorum.failure.KvorumException;
 import io.kvorum.request.AnswerJson;
-import io.kvorum.request.RateLimit;
-import io.kvorum.request.RateLimit.Decision;
+import io.kvorum.request.RateLimitCall;
+import io.kvorum.request.RateLimitCall.Decision;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.version.Attributes;
@@ -76,15 +76,15 @@ final class RateLimitEffects {
     }
 
     private Optional<Decision> decide(WriteRequest request, Sibling found, long nowMillis) {
-        return RateLimit.of(request.options()).decide(found == null ? null : found.value(), nowMillis, maxSkewMillis);
+        return RateLimitCall.of(request.options()).decide(found == null ? null : found.value(), nowMillis, maxSkewMillis);
     }
 
     /** The failure of a call whose receipt says that it was refused. */
     static KvorumException refusal(WriteRequest request, Receipt receipt) {
         if (receipt.value() == null) {
-            return RateLimit.notARateLimit();
+            return RateLimitCall.notARateLimit();
         }
         String[] numbers = receipt.value().asText().split(SEPARATOR, -1);
-        return RateLimit.of(request.options()).refusal(Long.parseLong(numbers[0]), Long.parseLong(numbers[1]));
+        return RateLimitCall.of(request.options()).refusal(Long.parseLong(numbers[0]), Long.parseLong(numbers[1]));
     }
 }

@@ -1,5 +1,6 @@
 package io.kvorum.api;
 
+import io.kvorum.client.RateLimitResult;
 import java.time.Duration;
 
 /**
@@ -10,7 +11,7 @@ import java.time.Duration;
  * @param retryAfter how long until the same call would be admitted, unless others come first; zero if it was
  */
 public record RateLimitDecision(boolean allowed, long remaining, Duration retryAfter) {
-    static RateLimitDecision of(io.kvorum.client.RateLimitDecision decision) {
+    static RateLimitDecision of(RateLimitResult decision) {
         return new RateLimitDecision(decision.allowed(), decision.remaining(), decision.retryAfter());
     }
 }

@@ -1,15 +1,16 @@
 package io.kvorum.api;
 
+import io.kvorum.client.KvRateLimitOptions;
 import java.time.Duration;
 
 /** Options for a rate limit. Instances are immutable; each setter returns a modified copy. */
 public final class RateLimitOptions {
     /** A burst that equals the rate, a cost of 1, and the client's timeout. */
-    public static final RateLimitOptions DEFAULT = new RateLimitOptions(io.kvorum.client.RateLimitOptions.DEFAULT);
+    public static final RateLimitOptions DEFAULT = new RateLimitOptions(KvRateLimitOptions.DEFAULT);
 
-    private final io.kvorum.client.RateLimitOptions options;
+    private final KvRateLimitOptions options;
 
-    private RateLimitOptions(io.kvorum.client.RateLimitOptions options) {
+    private RateLimitOptions(KvRateLimitOptions options) {
         this.options = options;
     }
 
@@ -29,7 +30,7 @@ public final class RateLimitOptions {
     }
 
     /** @param w the client's default, or null */
-    io.kvorum.client.RateLimitOptions forRateLimit(String w) {
+    KvRateLimitOptions forRateLimit(String w) {
         return w == null ? options : options.w(w);
     }
 }

@@ -11,31 +11,31 @@ import java.time.Duration;
  * @param burst the tokens in a full bucket; by default the rate
  * @param cost the tokens that the call takes; by default 1
  */
-public record RateLimitOptions(QuorumLevel w, Duration timeout, Long burst, Long cost) {
+public record KvRateLimitOptions(QuorumLevel w, Duration timeout, Long burst, Long cost) {
     /** The default options. */
-    public static final RateLimitOptions DEFAULT = new RateLimitOptions(null, null, null, null);
+    public static final KvRateLimitOptions DEFAULT = new KvRateLimitOptions(null, null, null, null);
 
-    public RateLimitOptions {
+    public KvRateLimitOptions {
         timeout = KvClientOptions.checkedTimeout(timeout);
     }
 
     /** Sets the write quorum to {@code one}, {@code quorum}, {@code all} or a number. */
-    public RateLimitOptions w(String level) {
-        return new RateLimitOptions(new QuorumLevel(level), timeout, burst, cost);
+    public KvRateLimitOptions w(String level) {
+        return new KvRateLimitOptions(new QuorumLevel(level), timeout, burst, cost);
     }
 
     /** Sets the timeout for the whole request, including failover. */
-    public RateLimitOptions timeout(Duration limit) {
-        return new RateLimitOptions(w, limit, burst, cost);
+    public KvRateLimitOptions timeout(Duration limit) {
+        return new KvRateLimitOptions(w, limit, burst, cost);
     }
 
     /** Sets how many tokens a full bucket holds. */
-    public RateLimitOptions burst(long tokens) {
-        return new RateLimitOptions(w, timeout, tokens, cost);
+    public KvRateLimitOptions burst(long tokens) {
+        return new KvRateLimitOptions(w, timeout, tokens, cost);
     }
 
     /** Sets how many tokens the call takes, at most the burst. A cost of 0 only reports what remains. */
-    public RateLimitOptions cost(long tokens) {
-        return new RateLimitOptions(w, timeout, burst, tokens);
+    public KvRateLimitOptions cost(long tokens) {
+        return new KvRateLimitOptions(w, timeout, burst, tokens);
     }
 }

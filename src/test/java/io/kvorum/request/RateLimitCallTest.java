@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.failure.KvorumException;
-import io.kvorum.request.RateLimit.Decision;
+import io.kvorum.request.RateLimitCall.Decision;
 import io.kvorum.version.Value;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -12,22 +12,22 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class RateLimitTest {
+class RateLimitCallTest {
     private static final long START = 1_763_846_033_123L;
     private static final long MAX_SKEW = 20_000;
     private static final long MINUTE = 60_000;
-    private static final RateLimit TEN_A_MINUTE = new RateLimit(10, MINUTE, 10, 1);
+    private static final RateLimitCall TEN_A_MINUTE = new RateLimitCall(10, MINUTE, 10, 1);
 
     private Value stored;
 
-    private Decision call(RateLimit limit, long sinceStart) {
+    private Decision call(RateLimitCall limit, long sinceStart) {
         Decision decision = limit.decide(stored, START + sinceStart, MAX_SKEW).orElseThrow();
         stored = decision.next() != null ? decision.next() : stored;
         return decision;
     }
 
-    private static RateLimit costing(long cost, RateLimit limit) {
-        return new RateLimit(limit.rate(), limit.perMillis(), limit.burst(), cost);
+    private static RateLimitCall costing(long cost, RateLimitCall limit) {
+        return new RateLimitCall(limit.rate(), limit.perMillis(), limit.burst(), cost);
     }
 
     @Test
@@ -42,7 +42,7 @@ class RateLimitTest {
     @ParameterizedTest
     @CsvSource({"3,1000,3", "7,60000,20", "1000000,1000,500", "1,2592000000,2", "1000000000000000,3153600000000,9"})
     void a_burst_counts_down_to_zero_and_the_wait_is_exact(long rate, long per, long burst) {
-        RateLimit limit = new RateLimit(rate, per, burst, 1);
+        RateLimitCall limit = new RateLimitCall(rate, per, burst, 1);
         for (long left = burst - 1; left >= 0; left--) {
             assertThat(call(limit, 0))
                     .extracting(Decision::isAdmitted, Decision::remaining)
@@ -59,7 +59,7 @@ class RateLimitTest {
     @ParameterizedTest
     @CsvSource({"3,1000", "7,60000", "1000000,1000", "999983,7", "1000000000000000,3153600000000"})
     void a_greedy_caller_gets_exactly_the_burst_and_the_rate(long rate, long per) {
-        RateLimit limit = new RateLimit(rate, per, rate, 0);
+        RateLimitCall limit = new RateLimitCall(rate, per, rate, 0);
         long admitted = 0;
         for (int step = 0; step <= 70; step++) {
             long now = per * step / 7;
@@ -105,7 +105,7 @@ class RateLimitTest {
 
     @Test
     void clocks_that_take_turns_gain_nothing_from_their_difference() {
-        RateLimit limit = new RateLimit(1, 1_000, 10, 1);
+        RateLimitCall limit = new RateLimitCall(1, 1_000, 10, 1);
         assertThat(call(limit, 5_000).remaining()).isEqualTo(9);
         assertThat(call(costing(9, limit), 0).isAdmitted()).isTrue();
 
@@ -119,9 +119,9 @@ class RateLimitTest {
     void another_rate_keeps_the_time_until_the_bucket_is_full_up_to_one_refill() {
         call(costing(5, TEN_A_MINUTE), 0);
 
-        assertThat(call(new RateLimit(1_000, MINUTE, 1_000, 0), 0).remaining()).isEqualTo(500);
-        assertThat(call(new RateLimit(10, 1_000, 10, 1), 0).waitMillis()).isEqualTo(100);
-        assertThat(call(new RateLimit(10, 1_000, 10, 1), 1_000).remaining()).isEqualTo(9);
+        assertThat(call(new RateLimitCall(1_000, MINUTE, 1_000, 0), 0).remaining()).isEqualTo(500);
+        assertThat(call(new RateLimitCall(10, 1_000, 10, 1), 0).waitMillis()).isEqualTo(100);
+        assertThat(call(new RateLimitCall(10, 1_000, 10, 1), 1_000).remaining()).isEqualTo(9);
     }
 
     @ParameterizedTest
@@ -152,7 +152,7 @@ class RateLimitTest {
         "1,1d,36501,1,days to refill"
     })
     void a_limit_that_cannot_be_meant_is_refused(long rate, String per, long burst, long cost, String message) {
-        assertThatThrownBy(() -> new RateLimit(rate, RateLimit.periodMillis("per", per), burst, cost))
+        assertThatThrownBy(() -> new RateLimitCall(rate, RateLimitCall.periodMillis("per", per), burst, cost))
                 .isInstanceOf(KvorumException.class)
                 .hasMessageContaining(message);
     }

@@ -30,7 +30,7 @@ import java.util.regex.Pattern;
  *
  * @param cost the tokens that the call takes; 0 only looks
  */
-public record RateLimit(long rate, long perMillis, long burst, long cost) {
+public record RateLimitCall(long rate, long perMillis, long burst, long cost) {
     /** The field of a response that gives the whole tokens left. */
     public static final String REMAINING = "remaining";
 
@@ -65,7 +65,7 @@ public record RateLimit(long rate, long perMillis, long burst, long cost) {
     }
 
     /** @throws KvorumException INVALID_REQUEST if a number is out of range */
-    public RateLimit {
+    public RateLimitCall {
         requireTokens("rate", rate);
         requireTokens("burst", burst);
         if (cost < 0) {
@@ -88,13 +88,13 @@ public record RateLimit(long rate, long perMillis, long burst, long cost) {
     }
 
     /** Reads the fields of a request that {@link WriteRequest#isRateLimit is a rate limit}. */
-    public static RateLimit of(RequestOptions options) {
+    public static RateLimitCall of(RequestOptions options) {
         long rate = options.get(RequestFields.RATE);
         Long perMillis = options.get(RequestFields.PER);
         if (perMillis == null) {
             throw invalid("\"rate\" requires \"per\", for example rate=100&per=1m");
         }
-        return new RateLimit(
+        return new RateLimitCall(
                 rate,
                 perMillis,
                 Objects.requireNonNullElse(options.get(RequestFields.BURST), rate),

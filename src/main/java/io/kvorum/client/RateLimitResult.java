@@ -9,4 +9,4 @@ import java.time.Duration;
  * @param remaining the whole tokens left after the call
  * @param retryAfter how long until the same call would be admitted, unless others come first; zero if it was
  */
-public record RateLimitDecision(boolean allowed, long remaining, Duration retryAfter) {}
+public record RateLimitResult(boolean allowed, long remaining, Duration retryAfter) {}
