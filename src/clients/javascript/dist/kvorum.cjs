@@ -432,7 +432,13 @@ function crc32Hex(text) {
 }
 
 // src/writes.js
-var RECEIPT_CODES = ["precondition_failed", "not_found", "not_a_number", "overflow"];
+var RECEIPT_CODES = [
+  "precondition_failed",
+  "not_found",
+  "not_a_number",
+  "overflow",
+  "not_a_rate_limit"
+];
 var PERMANENT_STATUSES = [400, 401, 403, 413];
 var BAD_TIME_CODES = ["id_too_old", "clock_skew"];
 var NO_IDS_CODES = ["needs_lww", "level_not_reached"];
@@ -2702,6 +2708,7 @@ function forbidValue(entry) {
 var READ_OPTIONS = ["r", "linearizable"];
 var EXPIRY_OPTIONS = ["ttl", "expires", "w"];
 var ADD_OPTIONS = [...EXPIRY_OPTIONS, "min", "max"];
+var RATE_LIMIT_OPTIONS = ["rate", "per", "burst", "cost", "w"];
 var WRITE_OPTIONS = [
   ...EXPIRY_OPTIONS,
   "keepTtl",
@@ -2717,7 +2724,7 @@ var FLAG_FIELDS = /* @__PURE__ */ new Map([
   ["ifAbsent", { name: "ifNoneMatch", value: "*" }],
   ["ifPresent", { name: "ifMatch", value: "*" }]
 ]);
-var ATOMIC_FIELDS = ["ifMatch", "ifNoneMatch", "add", "take"];
+var ATOMIC_FIELDS = ["ifMatch", "ifNoneMatch", "add", "rate", "take"];
 var Operation = class _Operation {
   #value;
   #fields;
@@ -2736,7 +2743,7 @@ var Operation = class _Operation {
     this.line = toLine({ op, key, ...fields }, value);
     this.bytes = utf8Length(this.line);
     this.plain = !ATOMIC_FIELDS.some((name) => name in fields);
-    this.isAdd = "add" in fields;
+    this.isAdd = "add" in fields || "rate" in fields;
   }
   /**
    * @param {string} key
@@ -2780,10 +2787,33 @@ var Operation = class _Operation {
   }
   /**
    * @param {string} key
+   * @param {RateLimitOptions} options
+   */
+  static rateLimit(key, options) {
+    const fields = toFields(options, RATE_LIMIT_OPTIONS);
+    checkInteger("rate", fields.rate);
+    return new _Operation("patch", key, { ...fields, per: `${checkDuration("per", fields.per)}ms` });
+  }
+  /**
+   * @param {string} key
    * @param {WriteOptions} [options]
    */
   static take(key, options = {}) {
     return new _Operation("delete", key, { take: true, ...toFields(options, WRITE_OPTIONS) });
+  }
+  /**
+   * Returns the decision of a rate limit, which may be a refusal. It is undefined if the call has
+   * failed, or is of another kind.
+   * @param {Result} result
+   * @returns {RateLimitDecision | undefined}
+   */
+  toDecision({ document, error }) {
+    if (!("rate" in this.#fields)) return void 0;
+    if (error instanceof ConditionFailedError) {
+      const { remaining, retryAfterMs } = error.problem;
+      return { allowed: false, remaining, retryAfter: retryAfterMs };
+    }
+    return document && { allowed: true, remaining: document.remaining, retryAfter: 0 };
   }
   /**
    * Returns the entry that was read, written or taken, or throws the result's error.
@@ -2802,16 +2832,18 @@ var Operation = class _Operation {
 var Outcome = class {
   #operation;
   #result;
+  #decision;
   /**
    * @param {Operation} operation
    * @param {Result} result
    */
   constructor(operation, { document, error }) {
     this.#operation = operation;
-    this.#result = { document, error };
+    this.#decision = operation.toDecision({ document, error });
+    this.#result = this.#decision ? {} : { document, error };
     this.key = operation.key;
-    this.failure = error;
-    this.succeeded = !error;
+    this.failure = this.#result.error;
+    this.succeeded = !this.failure;
   }
   /**
    * The entry that was read, written or taken. It is undefined after a delete, or if there was no
@@ -2819,6 +2851,11 @@ var Outcome = class {
    */
   get entry() {
     return this.#operation.toEntry(this.#result);
+  }
+  /** The decision of a rate limit. Reading it throws the failure, if any, but a refusal is none. */
+  get decision() {
+    if (this.#decision) return this.#decision;
+    throw this.failure ?? new TypeError("Only a rate limit has a decision; use entry instead");
   }
 };
 function putEncoded(key, value, options) {
@@ -2853,7 +2890,7 @@ function toField(name, value) {
   if (value === void 0 || value === null) return void 0;
   if (FLAG_FIELDS.has(name)) return checkFlag(name, value) ? FLAG_FIELDS.get(name) : void 0;
   if (name === "ttl") return { name, value: `${Math.ceil(checkDuration(name, value))}ms` };
-  if (name === "min" || name === "max") checkInteger(name, value);
+  if (["min", "max", "burst", "cost"].includes(name)) checkInteger(name, value);
   if (name === "expires" && !(typeName(value) === "Date" && Number(value) >= 0)) {
     throw new TypeError(`expires must be a valid Date after 1970, got ${value}`);
   }
@@ -3124,6 +3161,8 @@ var Dispatcher = class {
   async execute(operation, options) {
     this.pendingItems.startEarlier(operation.key);
     const result = await (options.queue ? this.#runQueued(operation, options.queue, options) : this.start(operation, options).result);
+    const decision = operation.toDecision(result);
+    if (decision) return { decision };
     throwIfFailed(result, options);
     return { entry: operation.toEntry(result), text: result.text };
   }
@@ -5535,6 +5574,20 @@ var Kvorum = class {
     return entry?.value;
   }
   /**
+   * Takes `cost` tokens from a bucket that gains `rate` in each period, up to `burst`. A refusal
+   * throws nothing, so check `allowed`.
+   * @param {string} key
+   * @param {RateLimitOptions & CallOptions} options
+   */
+  async rateLimit(key, options) {
+    const [limit, call] = splitOptions(options, RATE_LIMIT_OPTIONS);
+    const { decision } = await this.#admit(Operation.rateLimit(key, limit), call);
+    return (
+      /** @type {RateLimitDecision} */
+      decision
+    );
+  }
+  /**
    * Deletes a key and returns its value, which only one caller gets. The others get undefined.
    * @template [T=any]
    * @param {string} key
@@ -5720,13 +5773,19 @@ var Kvorum = class {
    * @param {Operation} operation
    * @param {CallOptions} options
    */
-  async #execute(operation, { timeout, signal }) {
+  async #execute(operation, options) {
+    return (await this.#admit(operation, options)).entry;
+  }
+  /**
+   * @param {Operation} operation
+   * @param {CallOptions} options
+   */
+  #admit(operation, { timeout, signal }) {
     const dispatcher = this.#dispatcher;
-    const { entry } = await dispatcher.admit(
+    return dispatcher.admit(
       (ticket) => dispatcher.execute(operation, { timeout, signal, ticket }),
       [operation.key]
     );
-    return entry;
   }
   /**
    * @param {string} prefix

@@ -78,6 +78,13 @@ export class Kvorum {
      */
     add<T extends number | bigint = any>(key: string, amount?: number | bigint, options?: AddOptions & CallOptions): Promise<T>;
     /**
+     * Takes `cost` tokens from a bucket that gains `rate` in each period, up to `burst`. A refusal
+     * throws nothing, so check `allowed`.
+     * @param {string} key
+     * @param {RateLimitOptions & CallOptions} options
+     */
+    rateLimit(key: string, options: RateLimitOptions & CallOptions): Promise<RateLimitDecision>;
+    /**
      * Deletes a key and returns its value, which only one caller gets. The others get undefined.
      * @template [T=any]
      * @param {string} key
@@ -202,6 +209,8 @@ import { Entry } from './entry.js';
 import type { WriteOptions } from './operations.js';
 import type { ExpiryOptions } from './operations.js';
 import type { AddOptions } from './operations.js';
+import type { RateLimitOptions } from './operations.js';
+import type { RateLimitDecision } from './operations.js';
 import { Operation } from './operations.js';
 import type { WatchOptions } from './watch.js';
 import type { PendingWatch } from './watch.js';

@@ -52,8 +52,13 @@ export class Dispatcher {
      * @param {DispatchOptions} options
      */
     execute(operation: Operation, options: DispatchOptions): Promise<{
+        decision: import("./operations.js").RateLimitDecision;
+        entry?: undefined;
+        text?: undefined;
+    } | {
         entry: import("./entry.js").Entry<any> | undefined;
         text: string | undefined;
+        decision?: undefined;
     }>;
     /**
      * @param {string} path

@@ -29,9 +29,24 @@ export function putEncoded(key: string, value: EncodedValue, options: WriteOptio
  */
 /** @typedef {ExpiryOptions & VersionOptions} WriteOptions */
 /** @typedef {ExpiryOptions & { min?: number | bigint, max?: number | bigint }} AddOptions */
+/**
+ * @typedef {object} RateLimitOptions
+ * @property {number} rate the tokens gained in each period
+ * @property {number} per the period in milliseconds
+ * @property {number} [burst] the tokens in a full bucket; by default the rate
+ * @property {number} [cost] the tokens that the call takes; by default 1
+ * @property {number | string} [w] how many replicas must store the write, such as 2 or 'all'
+ */
+/**
+ * @typedef {object} RateLimitDecision
+ * @property {boolean} allowed whether the call was admitted. If not, it has consumed nothing
+ * @property {number} remaining the whole tokens left after the call
+ * @property {number} retryAfter the milliseconds until the same call would be admitted; 0 if it was
+ */
 export const READ_OPTIONS: string[];
 export const EXPIRY_OPTIONS: string[];
 export const ADD_OPTIONS: string[];
+export const RATE_LIMIT_OPTIONS: string[];
 export const WRITE_OPTIONS: string[];
 /** One request of a batch. The static methods take the arguments of the client's methods. */
 export class Operation {
@@ -64,6 +79,11 @@ export class Operation {
     static add(key: string, amount?: number | bigint, options?: AddOptions): Operation;
     /**
      * @param {string} key
+     * @param {RateLimitOptions} options
+     */
+    static rateLimit(key: string, options: RateLimitOptions): Operation;
+    /**
+     * @param {string} key
      * @param {WriteOptions} [options]
      */
     static take(key: string, options?: WriteOptions): Operation;
@@ -79,9 +99,17 @@ export class Operation {
     /** The operation as a line of NDJSON. */
     line: string;
     bytes: number;
-    /** Whether the operation has no condition, and is neither an add nor a take. */
+    /** Whether the operation has no condition, and is no add, rate limit or take. */
     plain: boolean;
+    /** Whether it is an add or a rate limit, any number of which share a round. */
     isAdd: boolean;
+    /**
+     * Returns the decision of a rate limit, which may be a refusal. It is undefined if the call has
+     * failed, or is of another kind.
+     * @param {Result} result
+     * @returns {RateLimitDecision | undefined}
+     */
+    toDecision({ document, error }: Result): RateLimitDecision | undefined;
     /**
      * Returns the entry that was read, written or taken, or throws the result's error.
      * @param {Result} result
@@ -105,6 +133,8 @@ export class Outcome {
      * value. Reading it throws the failure, if any.
      */
     get entry(): Entry<any> | undefined;
+    /** The decision of a rate limit. Reading it throws the failure, if any, but a refusal is none. */
+    get decision(): RateLimitDecision;
     #private;
 }
 export type ReadOptions = {
@@ -161,6 +191,42 @@ export type WriteOptions = ExpiryOptions & VersionOptions;
 export type AddOptions = ExpiryOptions & {
     min?: number | bigint;
     max?: number | bigint;
+};
+export type RateLimitOptions = {
+    /**
+     * the tokens gained in each period
+     */
+    rate: number;
+    /**
+     * the period in milliseconds
+     */
+    per: number;
+    /**
+     * the tokens in a full bucket; by default the rate
+     */
+    burst?: number | undefined;
+    /**
+     * the tokens that the call takes; by default 1
+     */
+    cost?: number | undefined;
+    /**
+     * how many replicas must store the write, such as 2 or 'all'
+     */
+    w?: string | number | undefined;
+};
+export type RateLimitDecision = {
+    /**
+     * whether the call was admitted. If not, it has consumed nothing
+     */
+    allowed: boolean;
+    /**
+     * the whole tokens left after the call
+     */
+    remaining: number;
+    /**
+     * the milliseconds until the same call would be admitted; 0 if it was
+     */
+    retryAfter: number;
 };
 import type { EncodedValue } from './entry.js';
 import type { Result } from './call.js';

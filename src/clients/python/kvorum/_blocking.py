@@ -296,7 +296,9 @@ class Kvorum:
         The burst defaults to the rate. A refusal raises nothing, but the decision is false.
         """
         operation = Operation.rate_limit(key, rate, per, burst=burst, cost=cost, w=w)
-        return self._sessions.run(Session.decide, operation, self._settings.resolve_timeout(timeout))
+        return self._sessions.run(
+            Session.decide, operation, self._settings.resolve_timeout(timeout)
+        )
 
     def take(
         self,

@@ -168,7 +168,12 @@ class Session:
         return (await self._outcome(operation, timeout, ticket, is_urgent=is_urgent)).entry
 
     async def _outcome(
-        self, operation: Operation, timeout: float, ticket: Ticket | None, *, is_urgent: bool = False
+        self,
+        operation: Operation,
+        timeout: float,
+        ticket: Ticket | None,
+        *,
+        is_urgent: bool = False,
     ) -> Outcome:
         request = Request(self.transport, timeout, operation=operation)
         await self.send([request], ticket, is_urgent=is_urgent)

@@ -18,7 +18,8 @@ final class CommandGroups {
 
     private static final List<Group> GROUPS = List.of(
             new Group(
-                    "Key commands", List.of("put", "get", "delete", "expire", "add", "rate-limit", "take", "list", "count", "usage")),
+                    "Key commands",
+                    List.of("put", "get", "delete", "expire", "add", "rate-limit", "take", "list", "count", "usage")),
             new Group("Coordination commands", List.of("watch", "lock")),
             new Group("Backup and transfer commands", List.of("backup", "restore", "backups", "export", "import")),
             new Group("Administration commands", List.of("server", "cluster", "health", "explain", "token")),

@@ -13,7 +13,8 @@ public final class ConditionFailedException extends ConflictException {
     private final Instant expires;
     private final transient RateLimitResult decision;
 
-    ConditionFailedException(Failure failure, String etag, String context, Long value, Instant expires, RateLimitResult decision) {
+    ConditionFailedException(
+            Failure failure, String etag, String context, Long value, Instant expires, RateLimitResult decision) {
         super(failure);
         this.value = value;
         this.expires = expires;

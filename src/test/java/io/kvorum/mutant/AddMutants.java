@@ -42,10 +42,16 @@ final class AddMutants {
                             SCHEDULES + "queued_adds_share_one_round_and_each_gets_its_own_result",
                             "several adds must wait for one key"),
             Mutant.of("idle-bucket-overflows", "A rate limit goes on gaining tokens when its bucket is full.")
-                    .in("request/RateLimitCall.java", "decide(owed.max(BigInteger.ZERO),", "decide(owed.max(times(-1, perMillis)),")
+                    .in(
+                            "request/RateLimitCall.java",
+                            "decide(owed.max(BigInteger.ZERO),",
+                            "decide(owed.max(times(-1, perMillis)),")
                     .caughtByTest(RATES, ONLY_RATES),
             Mutant.of("admission-without-receipt", "The first attempt of an admitted call leaves no receipt.")
-                    .in("replication/paxos/ReceiptBatch.java", "if (entry.isApplied() || !entry.attempt.first()) {", "if (!entry.attempt.first()) {")
+                    .in(
+                            "replication/paxos/ReceiptBatch.java",
+                            "if (entry.isApplied() || !entry.attempt.first()) {",
+                            "if (!entry.attempt.first()) {")
                     .caughtByTest(RATES, ONLY_RATES));
 
     private AddMutants() {}

@@ -14,9 +14,9 @@ import io.kvorum.client.DeleteOptions;
 import io.kvorum.client.GetResult;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientOptions;
+import io.kvorum.client.KvRateLimitOptions;
 import io.kvorum.client.PutOptions;
 import io.kvorum.client.RateLimitResult;
-import io.kvorum.client.KvRateLimitOptions;
 import io.kvorum.testing.Http;
 import io.kvorum.testing.TestNodes;
 import io.kvorum.version.Value;
@@ -182,7 +182,8 @@ class CounterNodesTest {
         List<RateLimitResult> decisions = race(60, client -> client.rateLimit("limit", 1, HOUR, burst));
 
         assertThat(decisions.stream().filter(RateLimitResult::allowed).map(RateLimitResult::remaining))
-                .containsExactlyInAnyOrderElementsOf(LongStream.range(0, 40).boxed().toList());
+                .containsExactlyInAnyOrderElementsOf(
+                        LongStream.range(0, 40).boxed().toList());
         assertThat(decisions)
                 .filteredOn(decision -> !decision.allowed())
                 .allSatisfy(refused -> assertThat(refused.retryAfter()).isBetween(HOUR.dividedBy(2), HOUR));
@@ -218,7 +219,8 @@ class CounterNodesTest {
 
     @Test
     void a_repeated_call_of_a_rate_limit_gets_its_first_decision() {
-        String limit = "repeated?rate=2&per=2h&id=" + Http.patch(url("time?add=1")).header("X-Kvorum-Time");
+        String limit =
+                "repeated?rate=2&per=2h&id=" + Http.patch(url("time?add=1")).header("X-Kvorum-Time");
         assertThat(remaining(url(limit + "-a"))).isOne();
         long waitMillis = Http.patch(url(limit + "-b&cost=2")).json().getLong("retryAfterMs");
 
@@ -227,19 +229,21 @@ class CounterNodesTest {
             assertThat(Http.patch(url(node, limit + "-b&cost=2")).json().getLong("retryAfterMs"))
                     .isEqualTo(waitMillis);
         }
-        assertThat(Http.patch(url(limit + "-a&cost=2")).json().getString("code")).isEqualTo("id_reused");
+        assertThat(Http.patch(url(limit + "-a&cost=2")).json().getString("code"))
+                .isEqualTo("id_reused");
         assertThat(remaining(url(limit + "-c"))).isZero();
     }
 
     @Test
     void a_refused_call_cuts_a_stored_time_back_to_one_refill() {
-        String nextYear = "{\"rateLimit\":{\"atMs\":" + Instant.now().plus(Duration.ofDays(365)).toEpochMilli()
-                + ",\"fullInMs\":\"1/1\"}}";
+        String nextYear = "{\"rateLimit\":{\"atMs\":"
+                + Instant.now().plus(Duration.ofDays(365)).toEpochMilli() + ",\"fullInMs\":\"1/1\"}}";
         await(clients.get("http").put("ahead", Value.json(nextYear), PutOptions.DEFAULT));
 
         assertThat(await(clients.get("http").rateLimit("ahead", 1, HOUR)))
                 .isEqualTo(new RateLimitResult(false, 0, HOUR));
-        assertThat(await(clients.get("http").get("ahead")).expires()).isBefore(Instant.now().plus(HOUR.multipliedBy(2)));
+        assertThat(await(clients.get("http").get("ahead")).expires())
+                .isBefore(Instant.now().plus(HOUR.multipliedBy(2)));
     }
 
     @ParameterizedTest

@@ -119,7 +119,8 @@ class RateLimitCallTest {
     void another_rate_keeps_the_time_until_the_bucket_is_full_up_to_one_refill() {
         call(costing(5, TEN_A_MINUTE), 0);
 
-        assertThat(call(new RateLimitCall(1_000, MINUTE, 1_000, 0), 0).remaining()).isEqualTo(500);
+        assertThat(call(new RateLimitCall(1_000, MINUTE, 1_000, 0), 0).remaining())
+                .isEqualTo(500);
         assertThat(call(new RateLimitCall(10, 1_000, 10, 1), 0).waitMillis()).isEqualTo(100);
         assertThat(call(new RateLimitCall(10, 1_000, 10, 1), 1_000).remaining()).isEqualTo(9);
     }

@@ -323,7 +323,8 @@ final class Simulation {
         Simulation simulation = new Simulation(seed, settings, faults, Upgrade.completed(settings), log);
         // Stalled stores would delay a hand-over.
         Tuning steady = new Tuning(tuning.busy(), tuning.frontLoops(), Tuning.AMPLE_MEMORY, 0, tuning.scans());
-        return simulation.contend(isHealthy ? steady : tuning, isHealthy, false, () -> simulation.injectFaults(LOCKING_MILLIS));
+        return simulation.contend(
+                isHealthy ? steady : tuning, isHealthy, false, () -> simulation.injectFaults(LOCKING_MILLIS));
     }
 
     /** Runs a seed in which clients call rate limits, with right clocks and the faults of a run with locks. */

@@ -17,7 +17,8 @@ final class RateLimit {
     boolean allows(String user) {
         RateLimitOptions quick = RateLimitOptions.DEFAULT.timeout(Duration.ofMillis(200));
         try {
-            return kv.rateLimit("rate:" + user, 100, Duration.ofMinutes(1), quick).allowed();
+            return kv.rateLimit("rate:" + user, 100, Duration.ofMinutes(1), quick)
+                    .allowed();
         } catch (UnavailableException | UnknownOutcomeException outage) {
             return true;
         }

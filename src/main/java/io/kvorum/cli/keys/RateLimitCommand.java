@@ -6,8 +6,8 @@ import io.kvorum.cli.command.ExitStatusHelp;
 import io.kvorum.cli.command.KeyArgument;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.Format;
-import io.kvorum.client.RateLimitResult;
 import io.kvorum.client.KvRateLimitOptions;
+import io.kvorum.client.RateLimitResult;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.FailureCode.Exit;
 import io.kvorum.failure.KvorumException;
@@ -81,8 +81,8 @@ public final class RateLimitCommand extends ClientCommand {
             throw new CliException(
                     Exit.CONFLICT,
                     FailureCode.PRECONDITION_FAILED.code(),
-                    "The rate limit is exceeded, with " + decision.remaining() + " remaining; try again in " + waitMillis
-                            + " ms");
+                    "The rate limit is exceeded, with " + decision.remaining() + " remaining; try again in "
+                            + waitMillis + " ms");
         }
     }
 

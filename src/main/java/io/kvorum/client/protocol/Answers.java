@@ -211,7 +211,12 @@ public final class Answers {
         }
         if (code.equals(FailureCode.PRECONDITION_FAILED.code())) {
             return Exceptions.conditionFailed(
-                    failure, etag(problem), textOr(problem, "context", null), number(problem, "value"), expiresOrNull(problem), refusalOrNull(problem));
+                    failure,
+                    etag(problem),
+                    textOr(problem, "context", null),
+                    number(problem, "value"),
+                    expiresOrNull(problem),
+                    refusalOrNull(problem));
         }
         if (found == FailureCode.MEMBER_CONFLICT.status()) {
             return Exceptions.conflict(failure);

@@ -21,7 +21,8 @@ public final class Exceptions {
     /** The constructor of {@link ConditionFailedException}. */
     @FunctionalInterface
     public interface ConditionFailed {
-        ConditionFailedException create(Failure failure, String etag, String context, Long value, Instant expires, RateLimitResult decision);
+        ConditionFailedException create(
+                Failure failure, String etag, String context, Long value, Instant expires, RateLimitResult decision);
     }
 
     /** One constructor for each type of exception. */

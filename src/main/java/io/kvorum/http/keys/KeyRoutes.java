@@ -200,7 +200,8 @@ public final class KeyRoutes {
 
     private Answer toWriteResponse(Exchange exchange, Operation operation, RequestOptions options, WriteAnswer answer) {
         if (options.contains(RequestFields.RATE)) {
-            return Answer.json(AnswerJson.admitted(answer, encodeAndPutContext(exchange, answer.key(), answer.versioned())));
+            return Answer.json(
+                    AnswerJson.admitted(answer, encodeAndPutContext(exchange, answer.key(), answer.versioned())));
         }
         boolean returnsValue = WriteRequest.returnsValue(options);
         if (operation == Operation.DELETE) {

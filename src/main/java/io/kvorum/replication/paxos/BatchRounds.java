@@ -66,8 +66,8 @@ final class BatchRounds {
         Retention retention = context.settings().retention();
         RateLimitEffects limits = new RateLimitEffects(retention.maxSkewMillis());
         if (patient.hasId()) {
-            ReceiptBatch batch = new ReceiptBatch(
-                    writes, limits, retention.longestRequestMillis(), () -> mintDots(run));
+            ReceiptBatch batch =
+                    new ReceiptBatch(writes, limits, retention.longestRequestMillis(), () -> mintDots(run));
             boolean hasSuccessor = writes.size() > 1 && !batch.isShared();
             return untilDeadlines(
                     run, batch::expire, own -> hasSuccessor ? handOver(run, batch, own) : propose(run, batch, own));

@@ -76,7 +76,8 @@ final class RateLimitEffects {
     }
 
     private Optional<Decision> decide(WriteRequest request, Sibling found, long nowMillis) {
-        return RateLimitCall.of(request.options()).decide(found == null ? null : found.value(), nowMillis, maxSkewMillis);
+        return RateLimitCall.of(request.options())
+                .decide(found == null ? null : found.value(), nowMillis, maxSkewMillis);
     }
 
     /** The failure of a call whose receipt says that it was refused. */

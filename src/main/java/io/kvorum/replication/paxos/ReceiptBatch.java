@@ -93,7 +93,8 @@ final class ReceiptBatch implements Change {
     }
 
     /** Receipts are kept for {@code keepMillis}. The minter yields a fresh dot for each write. */
-    ReceiptBatch(List<PendingWrite> writes, RateLimitEffects limits, long keepMillis, Supplier<Future<List<Dot>>> minter) {
+    ReceiptBatch(
+            List<PendingWrite> writes, RateLimitEffects limits, long keepMillis, Supplier<Future<List<Dot>>> minter) {
         this.entries = writes.stream().map(Entry::new).toList();
         this.limits = limits;
         this.keepMillis = keepMillis;
@@ -119,7 +120,8 @@ final class ReceiptBatch implements Change {
     @Override
     public boolean changes(Sibling last, long nowMillis) {
         return anyOpen(entry -> entry.receipt != null || !entry.proposed.isEmpty())
-                || anyOpen(entry -> !entry.attempt.first() || limits.writes(entry.request, Effects.valueOf(last), nowMillis));
+                || anyOpen(entry ->
+                        !entry.attempt.first() || limits.writes(entry.request, Effects.valueOf(last), nowMillis));
     }
 
     private boolean anyOpen(Predicate<Entry> condition) {

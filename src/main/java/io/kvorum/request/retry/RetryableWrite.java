@@ -27,7 +27,11 @@ public final class RetryableWrite {
     private static final long MAX_WIDENED_MILLIS = 2_000;
     /** A round stores these refusals in a receipt, unless the attempt was the first. */
     private static final Set<FailureCode> VERDICTS = EnumSet.of(
-            FailureCode.PRECONDITION_FAILED, FailureCode.NOT_FOUND, FailureCode.NOT_A_NUMBER, FailureCode.OVERFLOW, FailureCode.NOT_A_RATE_LIMIT);
+            FailureCode.PRECONDITION_FAILED,
+            FailureCode.NOT_FOUND,
+            FailureCode.NOT_A_NUMBER,
+            FailureCode.OVERFLOW,
+            FailureCode.NOT_A_RATE_LIMIT);
 
     private final WriteIds ids;
     private final String key;

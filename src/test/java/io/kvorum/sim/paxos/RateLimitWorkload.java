@@ -86,7 +86,8 @@ public final class RateLimitWorkload {
         WriteRequest request = request(limit, cost, random.nextInt(4) == 0);
         if (cost == 0) {
             // The attempts of a peek may differ, which the client would report as a write that was applied twice.
-            client.call(node, new CoordinatorMessages.Write(request), response -> ended(limit, 0, startNanos, response));
+            client.call(
+                    node, new CoordinatorMessages.Write(request), response -> ended(limit, 0, startNanos, response));
             return;
         }
         limit.costInDoubt += cost;
@@ -155,7 +156,8 @@ public final class RateLimitWorkload {
                 if (cost > limit.burst + millis * limit.rate / limit.perMillis) {
                     throw new Violation(
                             Promise.RATE_IS_KEPT,
-                            limit.key + " admitted " + cost + " in the " + millis + " ms from " + first + " to " + last);
+                            limit.key + " admitted " + cost + " in the " + millis + " ms from " + first + " to "
+                                    + last);
                 }
             }
         }

@@ -13,7 +13,8 @@ public final class Outcome {
     Outcome(Operation.Prepared operation, BatchOutcome outcome) {
         this.key = outcome.key();
         this.entry = outcome.succeeded() ? operation.entry().apply(outcome).orElse(null) : null;
-        this.decision = outcome.succeeded() && operation.isRateLimit() ? RateLimitDecision.of(outcome.decision()) : null;
+        this.decision =
+                outcome.succeeded() && operation.isRateLimit() ? RateLimitDecision.of(outcome.decision()) : null;
         this.failure = outcome.succeeded() ? null : ExceptionTranslator.of(outcome.failure());
     }
 
