@@ -58,7 +58,7 @@ def _wrk_command(subject, first, last, value_bytes, connections, prefix):
 
 
 def _fill_redis(subject, last, value_bytes):
-    command = ["redis-cli", "-h", "127.0.0.1", "-p", str(subject.port), "--pipe"]
+    command = [*subject.cli_command(), "--pipe"]
     value = "x" * value_bytes
     # The names that redis-benchmark takes its keys from.
     lines = (f"SET key:{number:012d} {value}\r\n" for number in range(last))

@@ -17,6 +17,8 @@ import builds
 import disk
 import endurance
 import engines
+import features
+import features_rows
 import first_minute
 import growth
 import members
@@ -38,6 +40,7 @@ ROOT = Path(__file__).resolve().parents[3]
 MODES = {
     "compare": throughput,
     "ycsb": ycsb,
+    "features": features,
     "stall": stall,
     "growth": growth,
     "turns": turns,
@@ -51,13 +54,17 @@ MODES = {
     "engines": engines,
     "security": security,
 }
+# Each of these takes long, or needs more than the others, so `all` leaves them out.
+BY_NAME_ONLY = ("features", "operations")
 SUBJECTS = list(dict.fromkeys([*ALL, *(kind.name for kind in (*stall.SUBJECTS, *ycsb.SUBJECTS))]))
 MODE_DEFAULTS = {
     "endurance": endurance.DEFAULTS,
+    "features": features.DEFAULTS,
     "operations": operations.DEFAULTS,
     "first-minute": first_minute.DEFAULTS,
 }
-BASELINE_MODES = ("builds", "members", "first-minute", "ycsb", "operations")
+BASELINE_MODES = ("builds", "members", "first-minute", "ycsb", "features", "operations")
+FEATURE_OPTIONS = ("interfaces", "sizes", "counts", "items", "nodes", "round_ms", "warmup_ms")
 QUICK = {
     "starts": 1,
     "settle": 1,
@@ -90,7 +97,8 @@ def percents(text: str) -> list[int]:
 
 
 def check_rows(root, options):
-    rows = list(operations.ROWS) if options.mode == "operations" else [row.name for row in ycsb_rows.ROWS]
+    by_mode = {"operations": list(operations.ROWS), "features": [features_rows.MAIN, *features_rows.FEATURES]}
+    rows = by_mode.get(options.mode, [row.name for row in ycsb_rows.ROWS])
     unknown = [pattern for pattern in options.only if not fnmatch.filter(rows, pattern)]
     if unknown:
         root.error(f"no row matches {', '.join(unknown)}; there are {', '.join(rows)}")
@@ -108,10 +116,28 @@ def check_operations(root, options):
         root.error(f"operations needs a --data-mib of at least {operations.LEAST_MIB}, found {options.data_mib}")
 
 
+def check_features(root, options, flags):
+    def given(names):
+        return ", ".join(f"--{name.replace('_', '-')}" for name in names if flags[name] is not None)
+
+    if options.mode != "features":
+        if misplaced := given(FEATURE_OPTIONS):
+            root.error(f"only features takes {misplaced}, found {options.mode}")
+    elif misplaced := given(("seconds", "warmup", "settle", "subjects", "keys", "value_bytes")):
+        root.error(f"features does not take {misplaced}, but --round-ms, --warmup-ms, --nodes, --counts and --sizes")
+    elif options.only == [features_rows.MAIN] and (fixed := given(("sizes", "counts", "items", "nodes"))):
+        root.error(f"the main table has its own {fixed}: name the rows by --only")
+    elif not features_rows.chosen(options):
+        root.error(f"no row of {', '.join(options.only)} is measured through {', '.join(options.interfaces)}")
+    elif bare := [jar for jar in options.baseline or [] if not (features.checkout_of(jar) / "src/clients").is_dir()]:
+        root.error(f"features needs the clients of a baseline, but {bare[0]} is not in the target folder of a checkout")
+
+
 def jar_file(text):
-    path = Path(text)
+    """A checkout stands for the jar that was built in it."""
+    path = Path(text, "target/kvorum.jar") if Path(text).is_dir() else Path(text)
     if not path.is_file():
-        raise argparse.ArgumentTypeError(f"there is no {text}")
+        raise argparse.ArgumentTypeError(f"there is no {path}")
     return path.resolve()
 
 
@@ -137,9 +163,11 @@ def parser():
         formatter_class=argparse.RawDescriptionHelpFormatter,
         epilog="modes:\n"
         + "\n".join(f"  {name:14}{module.__doc__.splitlines()[0]}" for name, module in MODES.items())
-        + f"\n  {'all':14}All of them but operations."
+        + f"\n  {'all':14}All of them but {' and '.join(BY_NAME_ONLY)}."
         + f"\n\nsubjects: {', '.join(SUBJECTS)}\n\n"
         + textwrap.fill(f"rows of ycsb: {', '.join(row.name for row in ycsb_rows.ROWS)}", 120, break_on_hyphens=False)
+        + "\n\n"
+        + textwrap.fill(f"rows of features: {', '.join([features_rows.MAIN, *features_rows.FEATURES])}", 120, break_on_hyphens=False)
         + f"\n\nrows of operations: {', '.join(operations.ROWS)}\n\n"
         "Every option may also come from the environment: --value-bytes is COMPARE_VALUE_BYTES.",
     )
@@ -151,7 +179,7 @@ def parser():
     add("--seconds", type=positive, metavar="N", help="of one round of a cell (default: 10; ycsb: 3), or of a run of endurance (default: 300)")
     add("--settle", type=positive, metavar="N", help="seconds of PUT, then of GET, before what is measured, three times as many with three nodes; ycsb: the longest warm-up of a row (default: 30)")
     add("--warmup", type=positive, metavar="N", help="seconds before the rounds of a cell (default: 3; ycsb: 1)")
-    add("--rounds", type=positive, metavar="N", help="of a cell; the median speaks for it (default: 3)")
+    add("--rounds", type=positive, metavar="N", help="of a cell; the median speaks for it (default: 3; features: 5)")
     add("--starts", type=positive, metavar="N", help="of turns, builds and security: no JVM compiles as the one before (default: 1)")
     add("--keys", type=positive, metavar="N", help="how many there are (default: 100000; ycsb: 10000; endurance: no long-lived ones)")
     add("--value-bytes", type=positive, metavar="N", help="of each value (default: 100)")
@@ -159,18 +187,25 @@ def parser():
     add("--memory-mib", type=positive, metavar="N", help="the limit of a node in memory, disk, operations and engines (default: 1024), and endurance (default: 512)")
     add("--percents", type=percents, metavar="N,N", help="of endurance: the shares of the highest rate that it runs after that rate (default: 50)")
     add("--kill", action="store_true", help="of endurance: kills node3 before each run below the highest rate, and lets it return under load")
-    add("--engines", type=lambda text: names(text, engines.ENGINES), metavar="A,B", help="of endurance (default: disk,memory)")
+    add("--engines", type=lambda text: names(text, engines.ENGINES), metavar="A,B", help="of endurance (default: disk,memory) and features (default: memory)")
     add("--data-mib", type=positive, metavar="N", help="of the values in disk (default: 10240) and operations (default: 1024)")
     add("--application", action="store_true", help="of operations: counts the failed calls of a light application beside them")
     add("--keep", type=Path, metavar="DIR", help="of operations: keeps the loaded data directories there, and starts later runs from them")
-    add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum, for builds and members (default: the same jar), and first-minute, ycsb and operations")
+    add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum or their checkouts, for builds and members (default: the same jar), and first-minute, ycsb, features and operations")
     add("--ops", type=ops, metavar="A,B", help=f"of builds and members: any of {','.join(builds.ALL_OPS)} (default: PUT,GET)")
-    add("--only", type=lambda text: text.split(","), metavar="A,B", help="rows of ycsb or operations, in which * matches any text (default: all)")
+    add("--only", type=lambda text: text.split(","), metavar="A,B", help="rows of ycsb, features or operations, in which * matches any text (default: all; features: main)")
+    add("--interfaces", type=lambda text: names(text, features_rows.INTERFACES), metavar="A,B", help=f"of features: any of {','.join(features_rows.INTERFACES)} (default: all)")
+    add("--sizes", type=positives, metavar="N,N", help="of features: bytes of a value (default: 100,100000)")
+    add("--counts", type=positives, metavar="N,N", help="of features: keys under a prefix (default: 10000)")
+    add("--items", type=positives, metavar="N,N", help="of features: items of a batch (default: 1000)")
+    add("--nodes", type=int, choices=(1, 3), help="of features (default: 1)")
+    add("--round-ms", type=positive, metavar="N", help="of features: one store's turn in a row, which has at least one call (default: 150)")
+    add("--warmup-ms", type=positive, metavar="N", help="of features: one store's warm-up for each row (default: 1500)")
     add("--round-trip-ms", type=positive, metavar="N", help="delays all packets, also those of clients, as between zones; needs root (default: plain loopback)")
     add("--fsync-ms", type=positive, metavar="N", help="adds this to every fsync, as on a cloud volume, and refuses io_uring; needs root (default: the disk as it is)")
     add("--profile", action="store_true", help="of ycsb: flight recordings of node1 and of the client for each row, in DIR/profiles of --out")
     add("--node-flags", type=shlex.split, metavar="TEXT", help="of ycsb and first-minute: further JVM flags of Kvorum's nodes, but not of a baseline's")
-    add("--java-opts", type=shlex.split, metavar="TEXT", help="of each JVM (default: -Xmx1g; ycsb: -Xmx2g; growth: -Xmx4g; memory: none)")
+    add("--java-opts", type=shlex.split, metavar="TEXT", help="of each JVM (default: -Xmx1g; ycsb: -Xmx2g; growth and features: -Xmx4g; memory: none)")
     add("--out", type=Path, metavar="DIR", help="for the results (default: target/compare)")
     add("--data", type=Path, metavar="DIR", help="for the stores' files, which are removed (default: DIR of --out)")
     # What the shell script found or built.
@@ -180,6 +215,7 @@ def parser():
     add("--etcd", type=Path, help=argparse.SUPPRESS)
     add("--cassandra", type=Path, help=argparse.SUPPRESS)
     add("--ycsb", type=Path, help=argparse.SUPPRESS)
+    add("--features", type=Path, help=argparse.SUPPRESS)
     add("--print-needs", action="store_true", help=argparse.SUPPRESS)
     return root
 
@@ -209,6 +245,7 @@ DEFAULTS = {
     "out": ROOT / "target" / "compare",
     "data": None,
     "keep": None,
+    **dict.fromkeys(FEATURE_OPTIONS),
 }
 
 
@@ -223,6 +260,8 @@ def options_of(arguments):
             environment += [f"--{name.replace('_', '-')}={text}"]
     from_environment = vars(root.parse_args(environment))
     quick, defaults = ({**QUICK, **ycsb.QUICK}, {**DEFAULTS, **ycsb.DEFAULTS}) if flags["mode"] == "ycsb" else (QUICK, DEFAULTS)
+    if flags["mode"] == "features":
+        quick = {**QUICK, **features.QUICK}
     of_mode = MODE_DEFAULTS.get(flags["mode"], {})
     layers = (flags, from_environment, quick if flags["quick"] else {}, of_mode, defaults)
     merged = {name: next((layer[name] for layer in layers if layer.get(name) is not None), None) for name in DEFAULTS}
@@ -240,14 +279,15 @@ def options_of(arguments):
         root.error(f"only ycsb takes --profile, found {options.mode}")
     if options.node_flags and options.mode not in ("ycsb", "first-minute", "all"):
         root.error(f"only ycsb and first-minute take --node-flags, found {options.mode}")
-    if flags["only"] and options.mode not in ("ycsb", "operations", "all"):
-        root.error(f"only ycsb and operations take --only, found {options.mode}")
+    if flags["only"] and options.mode not in ("ycsb", "features", "operations", "all"):
+        root.error(f"only ycsb, features and operations take --only, found {options.mode}")
     if options.round_trip_ms and (lacking := network.lacks()):
         root.error(f"--round-trip-ms needs {lacking}")
     if options.fsync_ms and (lacking := slow_fsync.lacks()):
         root.error(f"--fsync-ms needs {lacking}")
     check_rows(root, options)
     check_operations(root, options)
+    check_features(root, options, flags)
     if options.mode == "turns" and not {kind.name for kind in turns.PAIR} <= set(options.subjects):
         root.error("turns measures kvorum-1 beside redis: name both among the --subjects, or compare with etcd by ycsb")
     kinds = {"compare": ALL.values(), "stall": stall.SUBJECTS, "ycsb": ycsb.SUBJECTS, "first-minute": ycsb.SUBJECTS}.get(options.mode, ())
@@ -261,6 +301,8 @@ def options_of(arguments):
 
 def needs(options):
     """What the shell script has to build besides Kvorum."""
+    if options.mode == "features":
+        return ["features", *(["etcd", "etcdctl"] if any(row.is_beside_etcd() for row in features_rows.chosen(options)) else [])]
     chosen = any(name.startswith("etcd") for name in options.subjects)
     asked = chosen and options.mode in ("compare", "ycsb", "first-minute", "stall")
     etcd = ["etcd"] if asked or options.mode == "all" else []
@@ -326,7 +368,7 @@ class Context:
 
 def told(options):
     """The options as they go into the results."""
-    hidden = ("print_needs", "classes", "archive", "baseline", "etcd", "cassandra", "ycsb", "mode")
+    hidden = ("print_needs", "classes", "archive", "baseline", "etcd", "cassandra", "ycsb", "features", "mode")
     return {
         name: value if isinstance(value, (int, float, str, list)) or value is None else str(value)
         for name, value in vars(options).items()
@@ -339,7 +381,7 @@ def run(options):
     try:
         options.measured_fsync_ms = percentile(fdatasync_millis(stage.root, seconds=0.5, in_place=True), 50)
         print(f"The measured fsync takes {options.measured_fsync_ms:.2f} ms.", flush=True)
-        for mode in [mode for mode in MODES if mode != "operations"] if options.mode == "all" else [options.mode]:
+        for mode in [mode for mode in MODES if mode not in BY_NAME_ONLY] if options.mode == "all" else [options.mode]:
             started = {"mode": mode, "machine": describe(stage.root), "options": told(options), "versions": {}}
             context = Context(options, stage, Results(options.out, started))
             MODES[mode].run(context)

@@ -132,15 +132,17 @@ class Redis(Subject):
         self.await_ready()
 
     def command(self, _index):
-        command = ["redis-server", "--port", self.port, "--bind", "127.0.0.1", "--dir", self.stage.root / "redis"]
+        command = [f"{self.name}-server", "--port", self.port, "--bind", "127.0.0.1", "--dir", self.stage.root / "redis"]
         return [*command, "--appendonly", "yes", "--appendfsync", "always", "--save", "", "--daemonize", "no"]
 
     def await_ready(self):
         self.await_answer(self.servers[0], lambda: self.cli("PING") == "PONG")
 
+    def cli_command(self):
+        return [f"{self.name}-cli", "-h", "127.0.0.1", "-p", str(self.port)]
+
     def cli(self, *arguments):
-        command = ["redis-cli", "-h", "127.0.0.1", "-p", str(self.port), *arguments]
-        done = subprocess.run(command, check=True, capture_output=True, text=True, timeout=10)
+        done = subprocess.run([*self.cli_command(), *arguments], check=True, capture_output=True, text=True, timeout=10)
         return done.stdout.strip()
 
     def info(self, section, field):
@@ -158,7 +160,12 @@ class Redis(Subject):
         return int(self.info("stats", "total_error_replies")) + int(self.info("stats", "keyspace_misses"))
 
     def version(self):
-        return self.info("server", "redis_version")
+        return self.info("server", f"{self.name}_version")
+
+
+class Valkey(Redis):
+    name = "valkey"
+    title = "Valkey, 1 node"
 
 
 class Etcd(Subject):

@@ -48,6 +48,7 @@ class DocumentsTest {
                                     Path.of(".github/CONTRIBUTING.md"),
                                     Path.of("loadtest/README.md"),
                                     Path.of("loadtest/compare/README.md"),
+                                    Path.of("loadtest/compare/features.md"),
                                     Path.of("loadtest/compare/operations.md"),
                                     Path.of("src/test/README.md"),
                                     Path.of("src/test/java/io/kvorum/mutant/README.md"),
