@@ -136,5 +136,5 @@ def warm_up(contest: Contest, options: Any) -> None:
         return
     progress(f"warming up with {row.name} through {row.interface}")
     for side in contest.sides():
-        has_compiler = isinstance(side.store, KvorumStore) or row.interface in ("javascript", "java", "vertx", "bus")
+        has_compiler = isinstance(side.store, KvorumStore) or row.interface in ("javascript", "express", "java", "vertx", "bus")
         side.warm_up(options.warmup_ms / 1000 if has_compiler else 0)

@@ -32,9 +32,11 @@ VALKEY_CLIENTS = {
     "java": "jedis",
     "vertx": "jedis",
     "bus": "jedis",
+    "express": "connect-redis",
+    "django": "django-cache",
 }
 JAVA_CLIENTS = ("java", "vertx", "bus", "jedis")
-NODE_CLIENTS = ("javascript", "ioredis")
+NODE_CLIENTS = ("javascript", "ioredis", "express", "connect-redis")
 
 
 class CallFailed(Exception):
@@ -86,8 +88,9 @@ class Workshop:
         if client in JAVA_CLIENTS:
             return [*JAVA, *self.java_arguments(client, address, build)]
         if client in NODE_CLIENTS:
-            module = build.checkout / "src/clients/javascript/src/node.js" if client == "javascript" else self.libraries / "node_modules"
-            return ["node", CALLERS / "javascript/caller.mjs", client, address, module]
+            module = build.checkout / "src/clients/javascript/src/node.js"
+            libraries = f"NODE_PATH={self.libraries / 'node_modules'}"
+            return ["env", libraries, "node", CALLERS / "javascript/caller.mjs", client, address, module]
         variables = [f"PYTHONPATH={build.checkout / 'src/clients/python'}", f"XDG_CACHE_HOME={self.libraries}"]
         program = self.launcher(build) if client == "cli" else build.jar
         return ["env", *variables, self.libraries / "python/bin/python", CALLERS / "python/caller.py", client, address, program]

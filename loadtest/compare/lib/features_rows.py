@@ -8,7 +8,8 @@ from typing import Any
 CLIENTS = ("python", "asyncio", "javascript", "java", "vertx", "bus")
 WITH_HTTP = (*CLIENTS, "http")
 EVERYWHERE = (*WITH_HTTP, "cli")
-INTERFACES = (*EVERYWHERE, "java-jar")
+FRAMEWORKS = ("express", "django")
+INTERFACES = (*EVERYWHERE, "java-jar", *FRAMEWORKS)
 MAIN = "main"
 # Bytes of each value in the rows whose size is a number of keys.
 SMALL_BYTES = 100
@@ -74,7 +75,7 @@ FEATURES = {
     for feature in (
         *of_kinds("put", EVERYWHERE, Needs.NOTHING, "text"),
         *of_kinds("put", WITH_HTTP, Needs.NOTHING, "utf8", "json", "floats", "bytes"),
-        *of_kinds("get", INTERFACES, Needs.VALUE, "text"),
+        *of_kinds("get", (*EVERYWHERE, "java-jar"), Needs.VALUE, "text"),
         *of_kinds("get", WITH_HTTP, Needs.VALUE, "utf8", "json", "floats", "bytes"),
         *of_kinds("update", CLIENTS, Needs.VALUE, "json", "prices", "floats"),
         Feature("put-concurrently", ("asyncio", "javascript"), Size.BYTES),
@@ -85,6 +86,8 @@ FEATURES = {
         Feature("mirror-read", CLIENTS, Size.BYTES, Needs.VALUE, kind="json"),
         Feature("add", EVERYWHERE, beside=Beside.VALKEY),
         Feature("lock", (*CLIENTS, "cli")),
+        Feature("session-read", FRAMEWORKS, Size.BYTES, kind="json"),
+        Feature("session-change", FRAMEWORKS, Size.BYTES, kind="json"),
         Feature("put-many", WITH_HTTP, Size.ITEMS),
         Feature("get-many", WITH_HTTP, Size.ITEMS, Needs.KEYS),
         Feature("add-many", WITH_HTTP, Size.ITEMS),
@@ -142,6 +145,8 @@ MAIN_ROWS = (
     *through("mirror-read", 100_000, "python"),
     *through("get-many", 1000, "python", "javascript", "java", "bus"),
     *through("delete-prefix", 10_000, "python", "javascript", "java", "cli"),
+    *through("session-read", 1000, *FRAMEWORKS),
+    *through("session-change", 1000, *FRAMEWORKS),
     *through("first-watch-cpu", 100_000, "http", nodes=3),
     *through("first-watch-opens", 200_000, "python", "asyncio", "javascript", "java", "vertx", "cli", nodes=3),
 )

@@ -1,9 +1,10 @@
 // The callers in JavaScript: caller.mjs CLIENT ADDRESS PATH. lib/features_callers.py describes what they are asked.
-// PATH is the entry point of Kvorum's client, or the node_modules that have ioredis.
+// PATH is the entry point of Kvorum's client. NODE_PATH has the other libraries.
 
 import { createRequire } from 'node:module';
 import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
+import { expressCall, kvorumStore, redisStore } from './express-calls.mjs';
 import { kvorumCall } from './kvorum-calls.mjs';
 import { redisCall } from './redis-calls.mjs';
 import { Row } from './row.mjs';
@@ -15,8 +16,14 @@ import { Row } from './row.mjs';
  * @returns {Promise<(row: Row) => Promise<Call>>}
  */
 async function connect([client, address, path]) {
+  if (client === 'express' || client === 'connect-redis') {
+    /** @type {unknown} */
+    let store;
+    // A build that has no store fails only in its rows.
+    return async (row) => expressCall((store ??= client === 'express' ? kvorumStore(address, path) : await redisStore(address)), row);
+  }
   if (client === 'ioredis') {
-    const Redis = createRequire(path)('ioredis');
+    const Redis = createRequire(import.meta.url)('ioredis');
     const redis = new Redis(Number(address), '127.0.0.1');
     return (row) => redisCall(redis, row);
   }

@@ -34,6 +34,12 @@ def rows_of(client: str, address: str, program: str) -> Callable[..., Row]:
         case "redis-py" | "redis-asyncio":
             library = import_module("redis" if client == "redis-py" else "redis.asyncio")
             return functools.partial(RedisCalls, library.Redis(host="127.0.0.1", port=int(address)))
+        case "django" | "django-cache":
+            # Importing Django takes time that the other callers can save.
+            from django_calls import DjangoCalls, configure
+
+            configure(client, address)
+            return DjangoCalls
         case "cli":
             return functools.partial(KvorumCommandCalls, [program, "--server", address])
         case "java-jar":

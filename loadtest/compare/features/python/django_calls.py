@@ -1,0 +1,45 @@
+"""A request through Django's session middleware, with Kvorum's engine or with the cache engine on Valkey."""
+
+from typing import Any
+
+import django
+from django.conf import settings
+from django.contrib.sessions.middleware import SessionMiddleware
+from django.http import HttpRequest, HttpResponse
+from row import Row, expect
+
+
+def configure(client: str, address: str) -> None:
+    if client == "django":
+        settings.configure(SECRET_KEY="secret", SESSION_ENGINE="kvorum.django", KVORUM={"endpoints": address})
+    else:
+        cache = {"BACKEND": "django.core.cache.backends.redis.RedisCache", "LOCATION": f"redis://127.0.0.1:{address}"}
+        settings.configure(SECRET_KEY="secret", SESSION_ENGINE="django.contrib.sessions.backends.cache", CACHES={"default": cache})
+    django.setup()
+
+
+class DjangoCalls(Row):
+    def __init__(self, **arguments: Any) -> None:
+        super().__init__(**arguments)
+        self.cookies: dict[str, str] = {}
+        self.visits = 0
+        self.middleware: Any = SessionMiddleware(self.view)
+        self.cookies = {name: cookie.value for name, cookie in self.request().cookies.items()}
+
+    def view(self, request: HttpRequest) -> HttpResponse:
+        expect(request.session.setdefault("cart", self.value), self.value)
+        expect(request.session.setdefault("visits", 0), self.visits)
+        if self.call == "session_change":
+            self.visits += 1
+            request.session["visits"] = self.visits
+        return HttpResponse()
+
+    def request(self) -> Any:
+        request = HttpRequest()
+        request.COOKIES = self.cookies
+        return self.middleware(request)
+
+    async def call_session_read(self) -> None:
+        self.request()
+
+    call_session_change = call_session_read
