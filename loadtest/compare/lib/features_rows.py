@@ -85,6 +85,7 @@ FEATURES = {
         Feature("watch-event", CLIENTS, Size.BYTES, kind="json"),
         Feature("mirror-read", CLIENTS, Size.BYTES, Needs.VALUE, kind="json"),
         Feature("add", EVERYWHERE, beside=Beside.VALKEY),
+        Feature("rate-limit", EVERYWHERE, beside=Beside.VALKEY),
         Feature("lock", (*CLIENTS, "cli")),
         Feature("session-read", FRAMEWORKS, Size.BYTES, kind="json"),
         Feature("session-change", FRAMEWORKS, Size.BYTES, kind="json"),

@@ -36,6 +36,7 @@ final class KvorumCalls implements Calls {
                 yield () -> mirror.get(key, row.type()).orElseThrow();
             }
             case "add" -> () -> kv.add(key, 1);
+            case "rate-limit" -> () -> Row.expect(kv.rateLimit(key, Row.RATE, Row.RATE_PERIOD).allowed(), "the call was refused");
             case "lock" -> () -> kv.lock(key).close();
             case "put-many" -> {
                 List<String> keys = row.keys();

@@ -76,6 +76,8 @@ final class VertxCalls implements Calls {
                 yield () -> row.decode(mirror.get(key).value().bytes());
             }
             case "add" -> onLoop(() -> kv.add(key, 1));
+            case "rate-limit" -> () -> Row.expect(
+                    await(() -> kv.rateLimit(key, Row.RATE, Row.RATE_PERIOD)).allowed(), "the call was refused");
             case "lock" -> onLoop(() -> shared.lock(key).compose(KvLock::unlock));
             case "put-many" -> {
                 List<String> keys = row.keys();

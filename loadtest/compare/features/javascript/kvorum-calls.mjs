@@ -1,7 +1,7 @@
 // Each feature through Kvorum's JavaScript client.
 
 import assert from 'node:assert/strict';
-import { collected, nextVersion, ONCE_SECONDS } from './row.mjs';
+import { collected, nextVersion, ONCE_SECONDS, RATE, RATE_SECONDS } from './row.mjs';
 
 /** @import * as Library from '../../../../src/clients/javascript/types/node.mjs' */
 /** @import { Call, Row } from './row.mjs' */
@@ -63,6 +63,8 @@ export async function kvorumCall({ Operation }, kv, row) {
     }
     case 'add':
       return () => kv.add(key);
+    case 'rate-limit':
+      return async () => assert((await kv.rateLimit(key, { rate: RATE, per: 1000 * RATE_SECONDS })).allowed);
     case 'lock':
       return async () => (await kv.lock(key)).close();
     case 'put-many': {

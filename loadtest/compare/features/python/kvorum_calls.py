@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from kvorum import AsyncKvorum, Kvorum, Operation
-from row import ONCE_SECONDS, Row, collected, done, expect, next_version
+from row import ONCE_SECONDS, RATE, RATE_SECONDS, Row, collected, done, expect, next_version
 
 
 class KvorumCalls(Row):
@@ -59,6 +59,9 @@ class KvorumCalls(Row):
 
     async def call_add(self) -> None:
         await done(self.kv.add(self.key))
+
+    async def call_rate_limit(self) -> None:
+        expect((await done(self.kv.rate_limit(self.key, RATE, RATE_SECONDS))).allowed, True)
 
     async def call_lock(self) -> None:
         lock = await done(self.kv.lock(self.key))
