@@ -1,6 +1,6 @@
 package io.kvorum.client;
 
-import io.kvorum.client.protocol.Answers;
+import io.kvorum.client.protocol.AnswerMembers;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 
@@ -14,12 +14,12 @@ import java.time.Instant;
 public record AddResult(String key, long value, JsonObject answer) {
     /** Returns the ETag of the number, without quotes. */
     public String etag() {
-        return Answers.etag(answer);
+        return AnswerMembers.etag(answer);
     }
 
     /** Returns when the key expires, or null if it has no expiry. */
     public Instant expires() {
-        return Answers.expires(answer);
+        return AnswerMembers.expires(answer);
     }
 
     /** Returns a copy of the full response. */

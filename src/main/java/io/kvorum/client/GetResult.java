@@ -1,6 +1,6 @@
 package io.kvorum.client;
 
-import io.kvorum.client.protocol.Answers;
+import io.kvorum.client.protocol.AnswerMembers;
 import io.kvorum.runtime.ApplicationJson;
 import io.kvorum.version.Value;
 import io.vertx.core.json.DecodeException;
@@ -97,18 +97,18 @@ public record GetResult(
 
     /** Returns the ETag of the value, without quotes, or null if the key has no value or several. */
     public String etag() {
-        return Answers.etag(answer);
+        return AnswerMembers.etag(answer);
     }
 
     /** Returns when the value expires, or null if it has no expiry or there are several values. */
     public Instant expires() {
-        return Answers.expires(answer);
+        return AnswerMembers.expires(answer);
     }
 
     /** Returns a copy of the full response. */
     @Override
     public JsonObject answer() {
-        return Answers.copy(answer);
+        return AnswerMembers.copy(answer);
     }
 
     private int liveCount() {

@@ -1,6 +1,6 @@
 package io.kvorum.client;
 
-import io.kvorum.client.protocol.Answers;
+import io.kvorum.client.protocol.AnswerMembers;
 import io.kvorum.request.RequestFields;
 import io.kvorum.version.Value;
 import io.vertx.core.json.JsonObject;
@@ -86,12 +86,12 @@ public record KeyEntry(
      * several values.
      */
     public String etag() {
-        return Answers.etag(answer);
+        return AnswerMembers.etag(answer);
     }
 
     /** Returns a copy of the entry as received. */
     @Override
     public JsonObject answer() {
-        return Answers.copy(answer);
+        return AnswerMembers.copy(answer);
     }
 }

@@ -1,6 +1,6 @@
 package io.kvorum.client;
 
-import io.kvorum.client.protocol.Answers;
+import io.kvorum.client.protocol.AnswerMembers;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.List;
@@ -35,17 +35,17 @@ public record PutResult(
      * Returns the ETag of the written value, without quotes, or null if it has already expired or is one of several.
      */
     public String etag() {
-        return Answers.etag(answer);
+        return AnswerMembers.etag(answer);
     }
 
     /** Returns when the value expires, or null if it has no expiry or there are several values. */
     public Instant expires() {
-        return Answers.expires(answer);
+        return AnswerMembers.expires(answer);
     }
 
     /** Returns a copy of the full response. */
     @Override
     public JsonObject answer() {
-        return Answers.copy(answer);
+        return AnswerMembers.copy(answer);
     }
 }

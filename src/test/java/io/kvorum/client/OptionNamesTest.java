@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 
 class OptionNamesTest {
     /** These read answers and the client's settings, which have members of the same names. */
-    private static final Set<String> READERS = Set.of("Answers.java", "DetachedAnswers.java", "OptionsJson.java");
+    private static final Set<String> READERS =
+            Set.of("AnswerMembers.java", "Answers.java", "DetachedAnswers.java", "OptionsJson.java");
 
     /** Watch events have an id too, and key ranges a first replica. */
     private static final Set<String> ALSO_IN_ANSWERS = Set.of("id", "first");

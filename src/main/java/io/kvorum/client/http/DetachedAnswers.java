@@ -3,6 +3,7 @@ package io.kvorum.client.http;
 import io.kvorum.bus.JsonObjects;
 import io.kvorum.client.GetResult;
 import io.kvorum.client.SiblingView;
+import io.kvorum.client.protocol.AnswerMembers;
 import io.kvorum.client.protocol.Answers;
 import io.kvorum.client.protocol.Conditions;
 import io.kvorum.client.protocol.LazyAnswer;
@@ -35,7 +36,8 @@ public final class DetachedAnswers {
         Value value = value(line, body.getBytes(newline + 1, body.length()));
         String timestamp = Answers.text(line, "timestamp");
         String etag = Conditions.etagOf(answer.etag());
-        LazyAnswer whole = new LazyAnswer(() -> inJson(line, value, etag), etag, Answers.text(line, Answers.EXPIRES));
+        LazyAnswer whole =
+                new LazyAnswer(() -> inJson(line, value, etag), etag, Answers.text(line, AnswerMembers.EXPIRES));
         return new GetResult(
                 Answers.required(line, "key"),
                 List.of(new SiblingView(value, timestamp, Optional.empty())),
@@ -66,6 +68,6 @@ public final class DetachedAnswers {
         JsonObject whole = JsonObjects.read(WHAT, json.toBytes()).mergeIn(line);
         whole.remove(DetachedForm.BYTES);
         whole.remove(DetachedForm.JSON);
-        return etag == null ? whole : whole.put(Answers.ETAG, etag);
+        return etag == null ? whole : whole.put(AnswerMembers.ETAG, etag);
     }
 }

@@ -41,9 +41,6 @@ public final class Answers {
      */
     public static final String NARROWED_BY_RIGHTS = "X-Kvorum-Partial";
 
-    public static final String ETAG = "etag";
-    public static final String EXPIRES = "expires";
-
     private Answers() {}
 
     /**
@@ -143,27 +140,9 @@ public final class Answers {
                 text(json, "timestamp"),
                 json.getLong("bytes", 0L),
                 text(json, "contentType"),
-                expires(json),
+                AnswerMembers.expires(json),
                 holdsValues(json) ? siblings(json, documents) : List.of(),
                 json);
-    }
-
-    /** Returns when the value in a response expires, or null if it never does. */
-    public static Instant expires(JsonObject answer) {
-        String expires = text(answer, EXPIRES);
-        return expires == null ? null : Instant.parse(expires);
-    }
-
-    /**
-     * Returns a deep copy that keeps the order of the members, which {@link JsonObject#copy} does only for its own kind
-     * of map.
-     */
-    public static JsonObject copy(JsonObject answer) {
-        return new JsonObject(new LinkedHashMap<>(answer.getMap())).copy();
-    }
-
-    public static String etag(JsonObject answer) {
-        return textOr(answer, ETAG, null);
     }
 
     /** Whether a list entry includes values. A list that was not asked for them gives only the size of each sibling. */
@@ -212,7 +191,7 @@ public final class Answers {
         if (code.equals(FailureCode.PRECONDITION_FAILED.code())) {
             return Exceptions.conditionFailed(
                     failure,
-                    etag(problem),
+                    AnswerMembers.etag(problem),
                     textOr(problem, "context", null),
                     number(problem, "value"),
                     expiresOrNull(problem),
@@ -237,7 +216,7 @@ public final class Answers {
 
     private static Instant expiresOrNull(JsonObject problem) {
         try {
-            return expires(problem);
+            return AnswerMembers.expires(problem);
         } catch (ClassCastException | DateTimeException malformed) {
             return null;
         }

@@ -29,7 +29,9 @@ public final class LazyAnswer extends AbstractMap<String, Object> {
 
     @Override
     public Object get(Object name) {
-        return Answers.ETAG.equals(name) ? etag : Answers.EXPIRES.equals(name) ? expires : parsed().get(name);
+        return AnswerMembers.ETAG.equals(name)
+                ? etag
+                : AnswerMembers.EXPIRES.equals(name) ? expires : parsed().get(name);
     }
 
     /** Avoids parsing when {@link KeyEntry#isPrefix} asks for {@code prefix}, which no response about a key has. */
