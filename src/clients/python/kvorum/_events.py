@@ -1,15 +1,12 @@
 """The events of a watch, and their format on the wire."""
 
 import json
-import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any, Literal
 
 from ._errors import Json, KvorumError, RejectedError, error_of_problem, too_large_error
 from ._values import Entry, decode_entry
-
-_LINE_END = re.compile(rb"\r\n|\n|\r")
 
 
 @dataclass(frozen=True)
@@ -45,7 +42,9 @@ class EventParser:
         if self._is_after_return:
             chunk = chunk.removeprefix(b"\n")
         self._is_after_return = chunk.endswith(b"\r")
-        *line_ends, rest = _LINE_END.split(chunk)
+        if b"\r" in chunk:
+            chunk = chunk.replace(b"\r\n", b"\n").replace(b"\r", b"\n")
+        *line_ends, rest = chunk.split(b"\n")
         for line_end in line_ends:
             line = bytes(self._line + line_end)
             self._line.clear()
