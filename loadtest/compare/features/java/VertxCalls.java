@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 /** Each feature through the Vert.x client, over HTTP or the event bus. Each call begins on an event loop. */
 final class VertxCalls implements Calls {
     /** A watch of this client looks for a node without end. */
-    private static final int PATIENCE_SECONDS = 120;
+    private static final int PATIENCE_SECONDS = 60;
 
     private final Context loop;
     private final KvClient kv;
