@@ -3,31 +3,40 @@ package io.kvorum.gateway;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.gateway.KeyRequests.KeyRequest;
+import io.kvorum.gateway.KeyRequests.Started;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Scheduler;
 import io.kvorum.request.Abandonment;
 import io.kvorum.request.Operation;
 import io.kvorum.request.ProblemJson;
 import io.kvorum.request.RequestOptions;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * The execution of one batch. Items with the same key run in sequence, and all others run concurrently. Responses are
- * delivered in item order, unless the transport accepts any order. The next item is read only when there is capacity
- * for it, so a batch of any length needs little memory. Used on one event loop.
+ * The execution of one batch. Items with the same key run in sequence, and all others run concurrently. Adds that
+ * follow each other among a key's items share a Paxos round; rate limits count as adds here. Responses are delivered in
+ * item order, unless the transport accepts any order. The next item is read only when there is capacity for it, so a
+ * batch of any length needs little memory. Used on one event loop.
  */
 public final class BatchExecution {
     /** The maximum number of items that wait for their own response, or for that of an earlier item. */
     static final int MAX = 256;
     /** The same for a bulk load, whose items then share fewer calls to the replicas, and fewer fsyncs. */
     static final int MAX_IN_BACKGROUND = 1_024;
+    /** If their round is preempted, this many adds can still be retried one by one before their ids expire. */
+    private static final int MAX_ADDS_IN_ROUND = 64;
     /** The maximum total size of the pending items' values and responses. A single item may exceed it. */
     private static final long MAX_BYTES = 4L << 20;
 
@@ -49,6 +58,8 @@ public final class BatchExecution {
     private final Queue<Place> places = new ArrayDeque<>();
     /** For each key, the last item that has no response yet. */
     private final Map<String, Place> lastOfKey = new HashMap<>();
+    /** The adds that may begin, once {@link #advance} has read the items that could share their rounds. */
+    private final Queue<Place> dueAdds = new ArrayDeque<>();
 
     private long items;
     private int unanswered;
@@ -95,6 +106,9 @@ public final class BatchExecution {
 
         private Abandonment abandonment;
         private Place nextOfKey;
+        /** Whether a shared round has left the item out. */
+        private boolean runsAlone;
+
         private long bytes;
         private byte[] answer;
         /** Null unless the item failed. */
@@ -141,26 +155,33 @@ public final class BatchExecution {
         }
         taking = true;
         try {
-            for (int taken = 0; hasRoom(); taken++) {
-                if (taken == MAX) {
-                    // Yield the loop. Invalid items fail at once and so never use up the capacity, and there may be
-                    // very many.
-                    scheduler.soon(this::advance);
-                    return;
-                }
-                // The first item runs in the admission slot of the batch itself.
-                if (unanswered > 0 && !admission.tryAdmitItem()) {
-                    return;
-                }
-                BatchItem item = transport.next();
-                if (item == null) {
-                    leave();
-                    return;
-                }
-                take(item);
-            }
+            takeItems();
         } finally {
             taking = false;
+        }
+        while (!dueAdds.isEmpty()) {
+            beginAdds(dueAdds.remove());
+        }
+    }
+
+    private void takeItems() {
+        for (int taken = 0; hasRoom(); taken++) {
+            if (taken == MAX) {
+                // Yield the loop. Invalid items fail at once and so never use up the capacity, and there may be
+                // very many.
+                scheduler.soon(this::advance);
+                return;
+            }
+            // The first item runs in the admission slot of the batch itself.
+            if (unanswered > 0 && !admission.tryAdmitItem()) {
+                return;
+            }
+            BatchItem item = transport.next();
+            if (item == null) {
+                leave();
+                return;
+            }
+            take(item);
         }
     }
 
@@ -197,7 +218,7 @@ public final class BatchExecution {
         keep(place, Math.max(expected, valueBytes(place.request)));
         Place before = lastOfKey.put(place.request.key(), place);
         if (before == null) {
-            begin(place);
+            giveTurn(place);
         } else {
             before.nextOfKey = place;
         }
@@ -210,6 +231,47 @@ public final class BatchExecution {
     private void keep(Place place, long now) {
         bytes += now - place.bytes;
         place.bytes = now;
+    }
+
+    private void giveTurn(Place place) {
+        if (place.request.isArithmetic() && !place.runsAlone) {
+            dueAdds.add(place);
+        } else {
+            begin(place);
+        }
+    }
+
+    private void beginAdds(Place first) {
+        Predicate<Place> sharesRound = place -> place != null && first.request.canShareRoundWith(place.request);
+        if (!sharesRound.test(first.nextOfKey)) {
+            begin(first);
+            return;
+        }
+        List<Started> adds = Stream.iterate(first, sharesRound, place -> place.nextOfKey)
+                .limit(MAX_ADDS_IN_ROUND)
+                .map(place -> new Started(place.request, place.abandonment, sender.waits()))
+                .toList();
+        Future.succeededFuture()
+                .compose(now -> {
+                    requireWanted();
+                    return sender.asCaller(caller -> requests.executeTogether(caller, adds));
+                })
+                .otherwise(failure -> Collections.nCopies(adds.size(), Future.failedFuture(failure)))
+                .onSuccess(outcomes -> addsEnded(first, adds.size(), outcomes));
+    }
+
+    private void addsEnded(Place first, int count, List<AsyncResult<byte[]>> outcomes) {
+        Place next = first;
+        for (AsyncResult<byte[]> outcome : outcomes) {
+            ended(next, outcome);
+            next = next.nextOfKey;
+        }
+        Place left = next;
+        for (int i = outcomes.size(); i < count; i++) {
+            left.runsAlone = true;
+            left = left.nextOfKey;
+        }
+        continueWith(next);
     }
 
     private void begin(Place place) {
@@ -225,7 +287,10 @@ public final class BatchExecution {
         } catch (RuntimeException refused) {
             answer = Future.failedFuture(refused);
         }
-        answer.onComplete(done -> ended(place, done.succeeded() ? done.result() : problem(place, done.cause())));
+        answer.onComplete(done -> {
+            ended(place, done);
+            continueWith(place.nextOfKey);
+        });
     }
 
     private void requireWanted() {
@@ -235,11 +300,14 @@ public final class BatchExecution {
         }
     }
 
-    private void ended(Place place, byte[] answer) {
+    private void ended(Place place, AsyncResult<byte[]> done) {
         lastOfKey.remove(place.request.key(), place);
-        answered(place, answer);
-        if (place.nextOfKey != null) {
-            begin(place.nextOfKey);
+        answered(place, done.succeeded() ? done.result() : problem(place, done.cause()));
+    }
+
+    private void continueWith(Place nextOfKeyOrNull) {
+        if (nextOfKeyOrNull != null) {
+            giveTurn(nextOfKeyOrNull);
         }
         advance();
     }

@@ -7,6 +7,7 @@ import io.kvorum.bus.ConfiguredRules;
 import io.kvorum.bus.CoordinatorMessages.Explain;
 import io.kvorum.bus.CoordinatorMessages.Read;
 import io.kvorum.bus.CoordinatorMessages.Write;
+import io.kvorum.bus.CoordinatorMessages.WriteTogether;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
@@ -31,6 +32,7 @@ import io.kvorum.storage.quota.QuotaUsage;
 import io.kvorum.storage.quota.Quotas;
 import io.kvorum.version.Value;
 import io.kvorum.version.WriteId;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.List;
@@ -110,7 +112,12 @@ public final class Gateway {
                 busTimeoutMillis);
     }
 
-    private WriteRequest authorized(
+    /** See {@link WriteTogether}. The adds must have been {@link #authorized}. */
+    Future<List<AsyncResult<WriteAnswer>>> writeTogether(List<WriteRequest> adds, long busTimeoutMillis) {
+        return bus.ask(new WriteTogether(adds), busTimeoutMillis);
+    }
+
+    WriteRequest authorized(
             Caller caller,
             Operation operation,
             String key,

@@ -19,11 +19,14 @@ import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.version.ContextToken;
 import io.kvorum.version.Value;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -53,7 +56,25 @@ final class KeyRequests {
      *
      * @param value the value to store; null unless the operation is a put
      */
-    record KeyRequest(Operation operation, String key, Value value, RequestOptions options, long timeoutMillis) {}
+    record KeyRequest(Operation operation, String key, Value value, RequestOptions options, long timeoutMillis) {
+        /** See {@link WriteRequest#isArithmetic}. */
+        boolean isArithmetic() {
+            return operation == Operation.PATCH
+                    && (options.contains(RequestFields.ADD) || options.contains(RequestFields.RATE));
+        }
+
+        /** Whether one round can decide both, given that they have the same key. */
+        boolean canShareRoundWith(KeyRequest other) {
+            return isArithmetic()
+                    && other.isArithmetic()
+                    && timeoutMillis == other.timeoutMillis
+                    && Objects.equals(options.get(RequestFields.W), other.options.get(RequestFields.W))
+                    && options.contains(RequestFields.ID) == other.options.contains(RequestFields.ID);
+        }
+    }
+
+    /** A batch item that is about to start. */
+    record Started(KeyRequest request, Abandonment abandonment, Waits waits) {}
 
     /**
      * Builds a request from the fields of a JSON object.
@@ -138,6 +159,43 @@ final class KeyRequests {
                     }
                     boolean hasSiblings = AnswerJson.onlyValue(answer.versioned()) == null;
                     return prependField(hasSiblings ? MULTIPLE_CHOICES : OK, AnswerJson.foundWithETag(answer, context));
+                });
+    }
+
+    /**
+     * Like {@link #executeWithStatus}, for adds that can share a round. Yields the outcomes of the first ones, which may
+     * be none. The others have to be executed one by one.
+     */
+    Future<List<AsyncResult<byte[]>>> executeTogether(Caller caller, List<Started> adds) {
+        KeyRequest first = adds.get(0).request();
+        long deadlineNanos = deadline(first);
+        List<WriteRequest> writes = new ArrayList<>(adds.size());
+        try {
+            for (Started add : adds) {
+                RequestOptions options = add.request().options();
+                writes.add(gateway.authorized(
+                        caller,
+                        Operation.PATCH,
+                        first.key(),
+                        null,
+                        options,
+                        deadlineNanos,
+                        add.abandonment(),
+                        add.waits()));
+            }
+        } catch (KvorumException refused) {
+            // The refusal may concern only one of them.
+            return Future.succeededFuture(List.of());
+        }
+        // After a preempted round, each add may take the whole timeout again.
+        return gateway.writeTogether(writes, RequestRules.busTimeoutMillis((adds.size() + 1) * first.timeoutMillis()))
+                .map(outcomes -> {
+                    List<AsyncResult<byte[]>> answers = new ArrayList<>(outcomes.size());
+                    for (AsyncResult<WriteAnswer> outcome : outcomes) {
+                        KeyRequest request = adds.get(answers.size()).request();
+                        answers.add(outcome.map(answer -> withStatusOk(encodeWrite(request, answer))));
+                    }
+                    return answers;
                 });
     }
 

@@ -12,7 +12,9 @@ import io.kvorum.request.ReadRequest;
 import io.kvorum.request.Waits;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.function.Supplier;
 
 /** The coordinator of Dynamo: turns a client's request into calls to the key's replicas, and their responses into one. */
@@ -62,6 +64,31 @@ public final class Coordinator {
         return runAndReport(Kind.WRITE, request.deadlineNanos(), request.waits(), request, () -> writes.write(request));
     }
 
+    /**
+     * Runs adds or rate limits of one key in a single round of this node, in their order. They must have the same W and timeout, and
+     * either all have ids or none.
+     *
+     * @return the outcomes of the first adds, which are usually all. The others were not applied, and need a
+     *     {@link #write} each: the round may belong at another node, or an add may need a check of its own
+     */
+    public Future<List<AsyncResult<WriteAnswer>>> writeTogether(List<WriteRequest> adds) {
+        boolean hasShortDeadline = isShort(adds.get(0).deadlineNanos());
+        List<Future<WriteAnswer>> answers = writes.writeTogether(adds);
+        return Future.join(answers).transform(ended -> {
+            int count = answers.size();
+            while (count > 0
+                    && WritePath.needsOwnWrite(
+                            adds.get(count - 1), answers.get(count - 1).cause())) {
+                count--;
+            }
+            for (int i = 0; i < count; i++) {
+                WriteRequest add = adds.get(i);
+                report(Kind.WRITE, hasShortDeadline, add.deadlineNanos(), add.waits(), add, answers.get(i));
+            }
+            return Future.succeededFuture(List.copyOf(answers.subList(0, count)));
+        });
+    }
+
     /** Reads from R replicas; fails with {@link KvorumException} if too few responded before the deadline. */
     public Future<ReadAnswer> read(ReadRequest request) {
         return runAndReport(Kind.READ, request.deadlineNanos(), request.waits(), null, () -> reads.read(request));
@@ -102,14 +129,27 @@ public final class Coordinator {
     /** Runs a request, and reports its result to the listener. */
     private <T> Future<T> runAndReport(
             Kind kind, long deadlineNanos, Waits waits, WriteRequest writeOrNull, Supplier<Future<T>> work) {
-        boolean hasShortDeadline = ports.millisUntil(deadlineNanos) < MIN_FAIR_TIMEOUT_MILLIS;
-        return guarded(work).onComplete(done -> {
-            waits.end();
-            Result result = done.succeeded() ? Result.MET : resultOf(done.cause());
-            boolean tooShort = done.failed() && hasShortDeadline && ports.millisUntil(deadlineNanos) == 0;
-            boolean isCallersDoing = tooShort || (done.failed() && hasLeftQueue(writeOrNull));
-            ports.listener().requestEnded(kind, isCallersDoing ? Result.REFUSED : result);
-        });
+        boolean hasShortDeadline = isShort(deadlineNanos);
+        return guarded(work)
+                .onComplete(done -> report(kind, hasShortDeadline, deadlineNanos, waits, writeOrNull, done));
+    }
+
+    private boolean isShort(long deadlineNanos) {
+        return ports.millisUntil(deadlineNanos) < MIN_FAIR_TIMEOUT_MILLIS;
+    }
+
+    private void report(
+            Kind kind,
+            boolean hasShortDeadline,
+            long deadlineNanos,
+            Waits waits,
+            WriteRequest writeOrNull,
+            AsyncResult<?> done) {
+        waits.end();
+        Result result = done.succeeded() ? Result.MET : resultOf(done.cause());
+        boolean tooShort = done.failed() && hasShortDeadline && ports.millisUntil(deadlineNanos) == 0;
+        boolean isCallersDoing = tooShort || (done.failed() && hasLeftQueue(writeOrNull));
+        ports.listener().requestEnded(kind, isCallersDoing ? Result.REFUSED : result);
     }
 
     /** Hanging up is the usual way to leave a queue, and no sign of trouble. */

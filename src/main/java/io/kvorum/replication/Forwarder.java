@@ -12,9 +12,11 @@ import io.kvorum.request.retry.RetryableWrite.Next;
 import io.kvorum.request.retry.Turn;
 import io.kvorum.request.retry.WriteIds;
 import io.kvorum.request.retry.WriteKind;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -100,6 +102,46 @@ public final class Forwarder {
         Call call = new Call(request, nodes, Optional.of(localFallback), null);
         call.retriesClientsAttempt = true;
         return call.start();
+    }
+
+    /**
+     * Gives ids to writes of one key that need Paxos, and has {@code run} make one attempt of each. Starts none if they
+     * would have to wait for another write.
+     */
+    public List<Future<WriteAnswer>> runWithIds(
+            List<WriteRequest> requests, Function<List<WriteRequest>, List<Future<WriteAnswer>>> run) {
+        if (!canAssignIds.getAsBoolean()) {
+            return List.of();
+        }
+        // A round refuses an id that was born before the key's last plain write, which may be from this millisecond.
+        ids.hear(ports.clock().fastestMillis() + 1, ports.clock().nanoTime());
+        List<RetryableWrite> states = requests.stream()
+                .map(request -> ids.begin(request.key(), WriteKind.of(request, true)))
+                .toList();
+        if (!states.stream().allMatch(state -> state.takeTurn() == Turn.GO && state.delayMillis() == 0)) {
+            states.forEach(RetryableWrite::end);
+            return List.of();
+        }
+        List<WriteRequest> attempts = new ArrayList<>(requests.size());
+        for (int i = 0; i < requests.size(); i++) {
+            WriteRequest request = requests.get(i);
+            attempts.add(request.withOptions(request.options().and(states.get(i).nextAttempt(0))));
+        }
+        List<Future<WriteAnswer>> answers = run.apply(attempts);
+        for (int i = 0; i < answers.size(); i++) {
+            RetryableWrite state = states.get(i);
+            answers.get(i).onComplete(done -> end(state, done));
+        }
+        return answers;
+    }
+
+    private static void end(RetryableWrite state, AsyncResult<WriteAnswer> done) {
+        if (done.succeeded()) {
+            state.succeeded(done.result().timestamp(), done.result().quorumResult());
+        } else if (done.cause() instanceof KvorumException known) {
+            state.failed(known.code(), false);
+        }
+        state.end();
     }
 
     /** The attempts of one write. */

@@ -7,9 +7,13 @@ import io.kvorum.request.WriteRequest;
 import io.kvorum.ring.PreferenceList;
 import io.kvorum.version.Sibling;
 import io.vertx.core.Future;
+import java.util.List;
 
 /** Coordinates the requests that a quorum alone cannot decide: conditional writes, linearizable reads, and all requests to reserved keys. */
 public interface PaxosCoordinator {
+    /** The fact in the failure of an add that {@link #writeTogether} has left to another node's rounds. */
+    String PREEMPTED = "preempted";
+
     /** Throws a {@link KvorumException} with NEEDS_LWW if the cluster keeps siblings, which Paxos cannot order. */
     void requirePossible();
 
@@ -18,6 +22,11 @@ public interface PaxosCoordinator {
 
     /** Writes if the request's conditions hold, on a majority and at least W replicas. */
     Future<WriteAnswer> write(WriteRequest request, PreferenceList replicas);
+
+    /** Starts adds to one key in a single round of this loop, in their order. Starts none if the round belongs elsewhere. */
+    default List<Future<WriteAnswer>> writeTogether(List<WriteRequest> adds, PreferenceList replicas) {
+        return List.of();
+    }
 
     /** Completes a plain write that too few replicas took because the key is reserved. Some replicas may hold the write, so every failure is an unknown outcome. */
     Future<WriteAnswer> finish(WriteRequest request, Sibling sent);

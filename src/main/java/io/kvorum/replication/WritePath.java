@@ -81,7 +81,7 @@ final class WritePath {
             return admit(request);
         }
         paxos.requirePossible();
-        long aheadMillis = attempt.notBefore().millis() - ports.clock().fastestMillis();
+        long aheadMillis = aheadMillis(attempt);
         if (aheadMillis <= CLOCK_ERROR_MILLIS) {
             return admit(request);
         }
@@ -97,6 +97,35 @@ final class WritePath {
         Promise<Void> due = Promise.promise();
         ports.scheduler().after(aheadMillis, due::complete);
         return due.future().compose(now -> admit(request));
+    }
+
+    private long aheadMillis(Attempt attempt) {
+        return attempt.notBefore().millis() - ports.clock().fastestMillis();
+    }
+
+    /** Starts all of {@link Coordinator#writeTogether}'s adds, or none. */
+    List<Future<WriteAnswer>> writeTogether(List<WriteRequest> adds) {
+        for (WriteRequest add : adds) {
+            Attempt attempt = add.attempt();
+            if ((attempt != null && aheadMillis(attempt) > CLOCK_ERROR_MILLIS) || quota.isNeeded(add)) {
+                return List.of();
+            }
+        }
+        if (adds.stream().anyMatch(WriteRequest::isRateLimit)) {
+            paxos.requireRateLimits();
+        }
+        paxos.requirePossible();
+        return paxos.writeTogether(
+                adds,
+                new PreferenceList(requireQuorum(adds.get(0), layout.get()).replicas()));
+    }
+
+    /** Whether {@link #write} would get an add past the failure of a shared round: at another replica, or with a new id of this node. */
+    static boolean needsOwnWrite(WriteRequest add, Throwable failureOrNull) {
+        return failureOrNull instanceof KvorumException failure
+                && (failure.facts().containsKey(PaxosCoordinator.PREEMPTED)
+                        || BadBlock.isCauseOf(failure)
+                        || (failure.code() == FailureCode.ID_TOO_OLD && add.attempt() == null));
     }
 
     /** Checks the quota. A node that is not a replica of the key leaves that to the replica to which it forwards. */
@@ -138,11 +167,8 @@ final class WritePath {
      */
     private Future<WriteAnswer> route(WriteRequest request) {
         Layout asOf = layout.get();
-        asOf.requirePossible(request.w());
-        Quorum quorum = RequestChecks.requireQuorum(
-                asOf, request.key(), Layout.required(request.w(), QuorumSpec::w), FailureCode.WRITE_QUORUM_UNAVAILABLE);
+        Quorum quorum = requireQuorum(request, asOf);
         PreferenceList replicas = new PreferenceList(quorum.replicas());
-        checks.requireTimeLeft(request.deadlineNanos());
         if ((request.needsPaxos() && !request.isIfAbsentSince())
                 || (request.keepsExpiry() && settings.policy() == ConflictPolicy.LWW)) {
             paxos.requirePossible();
@@ -174,6 +200,14 @@ final class WritePath {
         return settings.policy() == ConflictPolicy.SIBLINGS && request.isBlindDelete()
                 ? withCurrentContext(request).compose(delete -> replicate(delete, quorum, asOf))
                 : replicate(request, quorum, asOf);
+    }
+
+    private Quorum requireQuorum(WriteRequest request, Layout asOf) {
+        asOf.requirePossible(request.w());
+        Quorum quorum = RequestChecks.requireQuorum(
+                asOf, request.key(), Layout.required(request.w(), QuorumSpec::w), FailureCode.WRITE_QUORUM_UNAVAILABLE);
+        checks.requireTimeLeft(request.deadlineNanos());
+        return quorum;
     }
 
     private Future<WriteAnswer> putIfAbsent(WriteRequest put, ReadAnswer current, Quorum quorum, Layout asOf) {

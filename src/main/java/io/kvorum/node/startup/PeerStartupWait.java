@@ -50,6 +50,10 @@ public final class PeerStartupWait {
                         request.needsPaxos() ? QuorumSpec::majority : Layout.required(request.w(), QuorumSpec::w),
                         request.deadlineNanos());
             }
+            if (message instanceof CoordinatorMessages.WriteTogether write) {
+                return ofKey(
+                        write.key(), QuorumSpec::majority, write.adds().get(0).deadlineNanos());
+            }
             if (message instanceof CoordinatorMessages.Read read) {
                 ReadRequest request = read.request();
                 return ofKey(

@@ -9,7 +9,6 @@ import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.Retention;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.Waits;
-import io.kvorum.request.WriteAnswer;
 import io.kvorum.version.Dot;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Versioned;
@@ -43,14 +42,14 @@ final class BatchRounds {
         this.local = local;
     }
 
-    Future<WriteAnswer> write(PendingWrite write) {
+    /** Answers writes to one key from the same round, in which they keep their order. */
+    void write(List<PendingWrite> together) {
         context.queues()
                 .inBatch(
-                        write.request().key(),
-                        write,
+                        together.get(0).request().key(),
+                        together,
                         writes -> chosen -> run(context.waitQueues().withSuccessor(writes), chosen))
-                .onFailure(write.answer()::tryFail);
-        return write.answer().future();
+                .onFailure(failure -> together.forEach(write -> write.answer().tryFail(failure)));
     }
 
     private Proposer proposer(Run run, Change change) {

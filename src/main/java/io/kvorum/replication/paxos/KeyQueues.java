@@ -58,7 +58,8 @@ public final class KeyQueues {
     /** A write without a condition or an id. Only one with the same W may stand in for it. */
     private record PlainWrite(int w) implements Sharing {}
 
-    private record Batched(PendingWrite write) implements Sharing {}
+    /** Writes that can share a round, and must keep their order in it. Most often there is only one. */
+    private record Batched(List<PendingWrite> writes) implements Sharing {}
 
     /** How the wait of a request ends. */
     private sealed interface WaitResult {}
@@ -129,16 +130,17 @@ public final class KeyQueues {
             remove(runs);
             sharers.addAll(reads);
             runs.result.complete(
-                    new Own(sharers, runs.sharing instanceof Batched first ? join(first.write()) : List.of()));
+                    new Own(sharers, runs.sharing instanceof Batched first ? join(first.writes()) : List.of()));
         }
 
-        /** Takes all writes out of the queue that can share a round with this one. They all wait at once, so any order is right. */
-        private List<PendingWrite> join(PendingWrite first) {
-            List<PendingWrite> batch = new ArrayList<>(List.of(first));
+        /** Takes all writes out of the queue that can share a round with these. Separate requests may go in any order. */
+        private List<PendingWrite> join(List<PendingWrite> first) {
+            List<PendingWrite> batch = new ArrayList<>(first);
             for (Waiter waiter : List.copyOf(all)) {
-                if (waiter.sharing instanceof Batched other && first.canShareRoundWith(other.write())) {
+                if (waiter.sharing instanceof Batched other
+                        && first.get(0).canShareRoundWith(other.writes().get(0))) {
                     remove(waiter);
-                    batch.add(other.write());
+                    batch.addAll(other.writes());
                     waiter.result.complete(new Joined());
                 }
             }
@@ -186,12 +188,12 @@ public final class KeyQueues {
     }
 
     /**
-     * Like {@link #inTurn}, for an add or a write with an id. Completes at once if it joins the batch of another write.
+     * Like {@link #inTurn}, for adds or writes with ids. Completes at once if they join the batch of another write.
      *
      * @param work proposes a batch, and responds to its writes
      */
-    Future<Void> inBatch(String key, PendingWrite write, Function<List<PendingWrite>, Work<Void>> work) {
-        return awaitTurn(key, write.deadlineNanos(), new Batched(write))
+    Future<Void> inBatch(String key, List<PendingWrite> writes, Function<List<PendingWrite>, Work<Void>> work) {
+        return awaitTurn(key, writes.get(0).deadlineNanos(), new Batched(writes))
                 .compose(result ->
                         result instanceof Own own ? run(key, own, work.apply(own.batch())) : Future.succeededFuture());
     }
@@ -262,7 +264,7 @@ public final class KeyQueues {
         if (waiters == null) {
             waiting.put(key, new Waiters());
             return Future.succeededFuture(
-                    new Own(List.of(), sharing instanceof Batched only ? List.of(only.write()) : List.of()));
+                    new Own(List.of(), sharing instanceof Batched only ? only.writes() : List.of()));
         }
         Waiter waiter = new Waiter(sharing);
         waiters.add(waiter);

@@ -168,6 +168,7 @@ final class ReceiptBatch implements Change {
                 }
             }
         }
+        keepOvertakenRefusals(receipts);
         dots = null;
         Versioned next = Change.keeping(found, last, ballot);
         for (Entry entry : entries) {
@@ -176,6 +177,19 @@ final class ReceiptBatch implements Change {
             }
         }
         return receipts.attachTo(next, nowMillis - keepMillis);
+    }
+
+    /** Without a receipt, a later round would judge a refused write again, and so put it after the writes that followed it. */
+    private void keepOvertakenRefusals(Receipts receipts) {
+        boolean isOvertaken = false;
+        for (int i = entries.size() - 1; i >= 0; i--) {
+            Entry entry = entries.get(i);
+            if (entry.write.isOpen() && entry.isApplied()) {
+                isOvertaken = true;
+            } else if (entry.write.isOpen() && isOvertaken && entry.receipt != null && entry.attempt.first()) {
+                keep(entry, receipts, entry.receipt);
+            }
+        }
     }
 
     /** Applies, refuses or replays one write, and returns the key's last write afterwards. */

@@ -60,6 +60,7 @@ import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -410,6 +411,11 @@ public final class SimProcess {
     /** Sends a request to the coordinator, as the HTTP server does for a client. */
     public <A> Future<A> request(BusMessage<A> message, long timeoutMillis) {
         return busOfAnyServer().ask(message, timeoutMillis + REQUEST_GRACE_MILLIS);
+    }
+
+    /** Runs a client's batch, and yields the results in the order of the items. */
+    public Future<List<JsonObject>> batch(List<JsonObject> items) {
+        return SimBatch.run(gateway, items);
     }
 
     /** Runs an insert that may wait for its key, as the HTTP server does for a client that stays until {@code hangUp} completes. */

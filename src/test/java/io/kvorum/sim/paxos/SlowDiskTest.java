@@ -14,6 +14,7 @@ import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.faults.FaultInjector;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.WriteId;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -73,6 +74,32 @@ class SlowDiskTest {
         nodes = nodes.subList(1, 3);
 
         burst(withIds, 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 25, 120})
+    void competing_batches_apply_each_add_once_and_in_order(long diskMillis) {
+        start(diskMillis, diskMillis, diskMillis);
+        cluster.time().advance(IDLE_MILLIS * MILLI);
+        List<JsonObject> adds =
+                Collections.nCopies(20, JsonObject.of("op", "patch", "key", KEY, "add", 1, "timeoutMs", timeoutMillis));
+
+        List<Future<List<JsonObject>>> batches =
+                nodes.stream().map(node -> node.process().batch(adds)).toList();
+        cluster.time().runUntil(Future.all(batches)::isComplete, FaultInjector.RECOVERY_TIMEOUT_NANOS);
+
+        assertThat(batches).flatMap(Future::result).allMatch(result -> result.getInteger("status") == 200);
+        List<List<Integer>> sums = batches.stream()
+                .map(batch -> batch.result().stream()
+                        .map(result -> result.getInteger("value"))
+                        .toList())
+                .toList();
+        assertThat(sums.stream().flatMap(List::stream))
+                .as("the sums with seed %d", SEED)
+                .containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(1, nodes.size() * adds.size())
+                        .boxed()
+                        .toList());
+        assertThat(sums).allSatisfy(own -> assertThat(own).isSorted());
     }
 
     private void start(long... diskMillis) {
