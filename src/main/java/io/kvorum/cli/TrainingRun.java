@@ -31,6 +31,7 @@ public final class TrainingRun {
             "list --long",
             "count",
             "delete a",
+            "delete --all --yes",
             "lock job -- true",
             "health",
             "cluster nodes",

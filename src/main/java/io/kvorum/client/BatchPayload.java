@@ -2,11 +2,11 @@ package io.kvorum.client;
 
 import io.kvorum.bus.JsonObjects;
 import io.kvorum.client.http.CallState;
-import io.kvorum.client.http.FastAnswers;
 import io.kvorum.client.http.HttpCall;
 import io.kvorum.client.http.Payload;
 import io.kvorum.client.protocol.Answers;
 import io.kvorum.client.protocol.BatchItems;
+import io.kvorum.client.protocol.BatchResults;
 import io.kvorum.client.protocol.Exceptions;
 import io.kvorum.client.protocol.Failure;
 import io.kvorum.request.RequestOptions;
@@ -18,22 +18,25 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * The {@link Payload} of one part of a {@link KvClient#batch}. Each attempt carries only the items that have no outcome
  * yet.
  *
- * <p>A retry must not be applied after a later item for the same key. With write ids, such later items are therefore
- * left for the next part. Without ids they are sent along, and a refused item is retried only if the later items are
- * retried too.
+ * <p>A retry must not undo a later item for the same key. With write ids, such later items are therefore
+ * left for the next part, except for adds that {@linkplain BatchRequest#commutesWith commute}. Without ids they are all
+ * sent along, and a refused item is retried only if the later items are retried too.
  */
 final class BatchPayload implements Payload<List<BatchOutcome>> {
     private static final HttpCall<List<byte[]>> HEAD = head(true);
     private static final HttpCall<List<byte[]>> READ_HEAD = head(false);
+    private static final HttpCall<List<byte[]>> STREAMED_HEAD = HEAD.inAnyOrder();
     private static final int MILLIS_PER_ITEM = 2;
 
     private final WriteIds ids;
@@ -41,6 +44,12 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
     private final List<Item> pending;
     private final boolean write;
     private final long extraMillis;
+    /** Whether it may carry several adds with ids to one key. Nodes cannot always run those in one round. */
+    private final boolean hasAddsInRow;
+
+    /** Whether the items of each key can be retried independently of each other. */
+    private boolean commutes;
+
     private Buffer body;
     private boolean hasItemResults;
 
@@ -72,11 +81,12 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
     /** @param isRepeatable whether another attempt can determine the outcome of a write that failed */
     private record Result(BatchOutcome outcome, boolean isRepeatable) {
         static Result read(BatchRequest request, byte[] line) {
-            DeleteResult usual = request.isDelete() ? FastAnswers.deletedItemOrNull(request.key(), line) : null;
+            Supplier<JsonObject> parser = () -> JsonObjects.readWithScale("The response", line);
+            BatchOutcome usual = request.usualOutcomeOrNull(line, parser);
             if (usual != null) {
-                return new Result(BatchOutcome.of(request.key(), usual), false);
+                return new Result(usual, false);
             }
-            JsonObject json = JsonObjects.readWithScale("The response", line);
+            JsonObject json = parser.get();
             return new Result(request.outcome(json), Answers.isRepeatable(json));
         }
     }
@@ -89,8 +99,20 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
         }
         this.pending = new ArrayList<>(items);
         this.write = requests.stream().anyMatch(BatchRequest::isWrite);
+        this.hasAddsInRow = wantsIds() && hasAddsInRow(requests);
         this.extraMillis = requests.stream().mapToLong(BatchRequest::valueBytes).sum() / BYTES_PER_MILLI
                 + (long) MILLIS_PER_ITEM * requests.size();
+    }
+
+    private static boolean hasAddsInRow(List<BatchRequest> requests) {
+        Map<String, BatchRequest> firstOfKey = new HashMap<>();
+        for (BatchRequest request : requests) {
+            BatchRequest first = firstOfKey.putIfAbsent(request.key(), request);
+            if (first != null && request.commutesWith(first)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -137,6 +159,11 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
     @Override
     public long extraMillis() {
         return extraMillis;
+    }
+
+    @Override
+    public boolean restartsTimeout() {
+        return hasAddsInRow;
     }
 
     @Override
@@ -207,6 +234,9 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
 
     @Override
     public HttpCall<List<byte[]>> head() {
+        if (hasAddsInRow) {
+            return STREAMED_HEAD;
+        }
         return write ? HEAD : READ_HEAD;
     }
 
@@ -236,14 +266,20 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
 
     private void keepKeysInOrder() {
         if (ids.knowsTime()) {
-            Set<String> keys = new HashSet<>();
-            for (Iterator<Item> all = pending.iterator(); all.hasNext(); ) {
-                Item item = all.next();
-                if (!keys.add(item.request.key())) {
+            Map<String, BatchRequest> firstOfKey = new HashMap<>();
+            Set<String> deferredKeys = new HashSet<>();
+            pending.clear();
+            for (Item item : items) {
+                String key = item.request.key();
+                BatchRequest first = firstOfKey.putIfAbsent(key, item.request);
+                if (first == null || (!deferredKeys.contains(key) && item.request.commutesWith(first))) {
+                    pending.add(item);
+                } else {
+                    deferredKeys.add(key);
                     item.state.end();
-                    all.remove();
                 }
             }
+            commutes = true;
         } else {
             end();
             pending.forEach(item -> item.state = new CallState(item.request.isWrite()));
@@ -253,7 +289,8 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
     /** Reads the item results. If some items should be retried, throws the failure of one of them. */
     @Override
     public List<BatchOutcome> read(HttpCall.Answer answer) {
-        List<byte[]> lines = Batches.requireAll(head().parser().apply(answer), pending);
+        List<byte[]> lines =
+                BatchResults.inItemOrder(Batches.requireAll(head().parser().apply(answer), pending));
         // A line that is not JSON fails the whole response, so all are read before any item changes.
         List<Result> results = new ArrayList<>(lines.size());
         for (int i = 0; i < lines.size(); i++) {
@@ -266,7 +303,9 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
             Item item = pending.get(i);
             Next own = judge(item, results.get(i));
             if ((own != Next.RETRY && own != Next.RESEND) || overtaken.contains(item.request.key())) {
-                overtaken.add(item.request.key());
+                if (!commutes) {
+                    overtaken.add(item.request.key());
+                }
                 pending.remove(i).state.end();
             } else if (next == Next.RESEND) {
                 next = own;

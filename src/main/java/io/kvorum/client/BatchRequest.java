@@ -2,6 +2,7 @@ package io.kvorum.client;
 
 import io.kvorum.bus.DocumentMessage;
 import io.kvorum.bus.JsonObjects;
+import io.kvorum.client.http.FastAnswers;
 import io.kvorum.client.protocol.Answers;
 import io.kvorum.client.protocol.BatchItems;
 import io.kvorum.client.protocol.Documents;
@@ -20,6 +21,7 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** One request in a {@linkplain KvClient#batch batch}. Instances are immutable. */
 public final class BatchRequest {
@@ -133,6 +135,11 @@ public final class BatchRequest {
         return request.operation().isWrite();
     }
 
+    /** Whether it is a delete that returns no value. */
+    boolean isDelete() {
+        return request.operation() == Operation.DELETE && !request.findsValue();
+    }
+
     int valueBytes() {
         return request.value() == null ? 0 : request.value().bytes().length;
     }
@@ -167,17 +174,31 @@ public final class BatchRequest {
         return item;
     }
 
-    /** Returns why the request cannot be sent, or null if it can. */
-    boolean isDelete() {
-        return request.operation() == Operation.DELETE;
+    /**
+     * Whether both are adds that have the same effect in either order, given that they have the same key. So a retry of
+     * one cannot undo the other.
+     */
+    boolean commutesWith(BatchRequest other) {
+        return isUnboundedAdd() && other.isUnboundedAdd() && withoutAmount().equals(other.withoutAmount());
+    }
+
+    private boolean isUnboundedAdd() {
+        RequestOptions options = request.options();
+        return options.contains(RequestFields.ADD)
+                && !options.contains(RequestFields.MIN)
+                && !options.contains(RequestFields.MAX);
+    }
+
+    private RequestOptions withoutAmount() {
+        return request.options().without(RequestFields.ADD);
     }
 
     /**
-     * Serializes one attempt. Deletes come by the million from {@code delete --prefix}, so they take the fast path. So do documents,
-     * which keep their spelling there, unless they must be compacted to fit on the item's line.
+     * Serializes one attempt. Items without a value take the fast path. So do documents, which keep their spelling there, unless
+     * they must be compacted to fit on the item's line.
      */
     byte[] json(RequestOptions attempt) {
-        if (isDelete() || (item instanceof DocumentMessage message && message.isOneLine())) {
+        if (request.value() == null || (item instanceof DocumentMessage message && message.isOneLine())) {
             return BatchItems.json(request, attempt, item.getLong(RequestFields.TIMEOUT.name()));
         }
         JsonObject json = new JsonObject().mergeIn(item);
@@ -185,6 +206,7 @@ public final class BatchRequest {
         return JsonObjects.write(json);
     }
 
+    /** Returns why the request cannot be sent, or null if it can. */
     KvClientException refusal() {
         return refusal;
     }
@@ -208,6 +230,12 @@ public final class BatchRequest {
                         unknown.why(),
                         ofAll.requestId().orElse(null),
                         ofAll));
+    }
+
+    /** Reads the node's usual result for this request, which is a success. Returns null for any other. */
+    BatchOutcome usualOutcomeOrNull(byte[] line, Supplier<JsonObject> parser) {
+        Object result = FastAnswers.itemOrNull(request, line, parser);
+        return result == null ? null : BatchOutcome.of(key(), result);
     }
 
     /** Reads the node's result for this request. */

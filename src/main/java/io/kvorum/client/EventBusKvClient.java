@@ -1,6 +1,7 @@
 package io.kvorum.client;
 
 import io.kvorum.bus.Addresses;
+import io.kvorum.bus.UnparsedObject;
 import io.kvorum.client.protocol.Answers;
 import io.kvorum.client.protocol.Documents;
 import io.kvorum.client.protocol.Failure;
@@ -101,8 +102,14 @@ final class EventBusKvClient extends AbstractKvClient implements RetrySettings {
                         timeout,
                         part.stream().anyMatch(BatchRequest::isWrite))
                 .map(answers -> IntStream.range(0, part.size())
-                        .mapToObj(i -> part.get(i).outcome(answers.get(i)))
+                        .mapToObj(i -> outcome(part.get(i), answers.get(i)))
                         .toList());
+    }
+
+    private static BatchOutcome outcome(BatchRequest request, JsonObject answer) {
+        byte[] text = UnparsedObject.textOrNull(answer);
+        BatchOutcome usual = text == null ? null : request.usualOutcomeOrNull(text, () -> answer);
+        return usual != null ? usual : request.outcome(answer);
     }
 
     private Future<List<JsonObject>> sendItems(List<JsonObject> items, Duration timeout, boolean write) {

@@ -1,6 +1,6 @@
 package io.kvorum.gateway;
 
-import io.kvorum.bus.JsonObjects;
+import io.kvorum.bus.UnparsedObject;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.request.RequestOptions;
@@ -72,7 +72,7 @@ final class BatchMessage implements BatchExecution.Transport {
 
     @Override
     public void answer(byte[] line) {
-        answers.add(JsonObjects.read("The response", line));
+        answers.add(new UnparsedObject(line));
         endOnceAnswered();
     }
 

@@ -7,9 +7,12 @@ import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Batches whose items have different timeouts, at a node that allows ten seconds. */
+/** How a batch is split into parts, at a node that allows timeouts of ten seconds. */
 class BatchesTest {
     private final List<List<String>> parts = new ArrayList<>();
 
@@ -32,6 +35,27 @@ class BatchesTest {
         return new Batches(node, null, Duration.ofSeconds(5), List.of(requests))
                 .run()
                 .result();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2000, 4", "1000, 1"})
+    void deletes_overlap_after_the_first_part_unless_they_repeat_a_key(int keys, int overlapping) {
+        List<Runnable> responses = new ArrayList<>();
+        Batches.Transport node = (part, timeout) -> Future.future(response -> responses.add(
+                () -> response.complete(part.stream().map(BatchesTest::answer).toList())));
+        List<BatchRequest> deletes = IntStream.range(0, 2000)
+                .mapToObj(i -> BatchRequest.delete("k" + i % keys))
+                .toList();
+
+        Future<List<BatchOutcome>> outcomes = new Batches(node, null, Duration.ofSeconds(5), deletes).run();
+        assertThat(responses).hasSize(1);
+        responses.remove(0).run();
+        assertThat(responses).hasSize(overlapping);
+        while (!responses.isEmpty()) {
+            responses.remove(responses.size() - 1).run();
+        }
+
+        assertThat(outcomes.result()).hasSize(2000).allMatch(BatchOutcome::succeeded);
     }
 
     @Test

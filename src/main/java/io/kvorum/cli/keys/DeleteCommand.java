@@ -160,14 +160,13 @@ public final class DeleteCommand extends ClientCommand {
                         page -> deletion.delete(
                                 page.entries().stream().map(KeyEntry::key).toList()));
             }
+            long count = deletion.finish();
             console()
                     .println(
                             output.json()
-                                    ? new JsonObject()
-                                            .put("deleted", deletion.count())
-                                            .encodePrettily()
-                                    : "deleted " + KeyImport.formatKeyCount(deletion.count()));
-            if (prefix != null && deletion.count() == 0) {
+                                    ? new JsonObject().put("deleted", count).encodePrettily()
+                                    : "deleted " + KeyImport.formatKeyCount(count));
+            if (prefix != null && count == 0) {
                 Slips.patternHint(prefix).ifPresent(console()::tell);
             }
             return null;

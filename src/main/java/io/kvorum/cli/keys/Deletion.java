@@ -11,6 +11,7 @@ import io.kvorum.client.DeleteOptions;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientException;
 import io.kvorum.client.KvClientOptions;
+import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,12 @@ final class Deletion {
     private final Map<List<String>, KvClient> clients = new HashMap<>();
     private final DeleteOptions options;
     private long count;
+
+    /** The latest batch, which runs while the next keys are listed and sent. */
+    private Future<List<BatchOutcome>> running = Future.succeededFuture(List.of());
+
+    /** The first failure; null while there is none. */
+    private KvClientException failure;
 
     Deletion(CommandSession session, KvClientOptions servers, DeleteOptions options) {
         this.session = session;
@@ -35,18 +42,21 @@ final class Deletion {
         return clients.computeIfAbsent(usable.endpoints(), changed -> KvClient.http(session.vertx(), usable));
     }
 
-    /** Tries to delete every key. Then throws the first failure, if any, with the number of keys known to be deleted. */
+    /** Begins to delete the keys, and waits for the earlier ones. If one of those has failed, throws as {@link #finish} does. */
     void delete(List<String> keys) {
-        List<BatchRequest> requests =
-                keys.stream().map(key -> BatchRequest.delete(key, options)).toList();
-        KvClientException failure = null;
-        for (BatchOutcome outcome : session.await(client().batch(requests))) {
-            if (outcome.succeeded()) {
-                count++;
-            } else if (failure == null) {
-                failure = outcome.failure();
-            }
+        Future<List<BatchOutcome>> earlier = running;
+        running = client().batch(keys.stream()
+                .map(key -> BatchRequest.delete(key, options))
+                .toList());
+        await(earlier);
+        if (failure != null) {
+            finish();
         }
+    }
+
+    /** Waits for all deletes, and returns their number. Throws the first failure, if any, with the number of keys known to be deleted. */
+    long finish() {
+        await(running);
         if (failure != null) {
             throw count == 0
                     ? failure
@@ -55,9 +65,16 @@ final class Deletion {
                             Failures.name(failure),
                             "Failed after deleting " + KeyImport.formatKeyCount(count) + ": " + failure.detail());
         }
+        return count;
     }
 
-    long count() {
-        return count;
+    private void await(Future<List<BatchOutcome>> batch) {
+        for (BatchOutcome outcome : session.await(batch)) {
+            if (outcome.succeeded()) {
+                count++;
+            } else if (failure == null) {
+                failure = outcome.failure();
+            }
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.kvorum.client.http;
 import static io.kvorum.json.fast.FastJson.ascii;
 
 import io.kvorum.bus.JsonObjects;
+import io.kvorum.client.AddResult;
 import io.kvorum.client.DeleteResult;
 import io.kvorum.client.GetResult;
 import io.kvorum.client.KeyEntry;
@@ -12,10 +13,14 @@ import io.kvorum.client.Replicas;
 import io.kvorum.client.SiblingView;
 import io.kvorum.client.protocol.Answers;
 import io.kvorum.client.protocol.Conditions;
+import io.kvorum.client.protocol.KvRequest;
 import io.kvorum.client.protocol.LazyAnswer;
 import io.kvorum.json.fast.FastReader;
+import io.kvorum.request.Operation;
+import io.kvorum.request.RequestFields;
 import io.kvorum.version.Value;
 import io.vertx.core.json.JsonObject;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,7 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * The fast path for reading the usual response to a get, put, list or batched delete, and the usual watch event. "Usual" means at most
+ * The fast path for reading the usual response to a get, put, list or batch item, and the usual watch event. "Usual" means at most
  * one value for each key, with the members in the order in which a node writes them. Anything else, valid or not, is
  * left to {@link Answers}.
  */
@@ -99,18 +104,17 @@ public final class FastAnswers extends FastReader {
                 : null;
     }
 
-    /** Reads the usual result of a batch item that deletes this key; returns null for anything else. */
-    public static DeleteResult deletedItemOrNull(String key, byte[] line) {
-        FastAnswers reader = new FastAnswers(line);
+    /**
+     * Reads the usual result of a batch item that gets, puts, deletes or adds; returns null for anything else.
+     *
+     * @param parser parses the whole line, if the application asks for it
+     */
+    public static Object itemOrNull(KvRequest request, byte[] line, Supplier<JsonObject> parser) {
         try {
-            require(key.equals(reader.member(ITEM_KEY)) && reader.took(DELETED));
-            reader.readVersion();
+            return new FastAnswers(line).item(request, parser);
         } catch (RuntimeException notFast) {
             return null;
         }
-        LazyAnswer whole = new LazyAnswer(() -> JsonObjects.read("The response", line), reader.etag, null);
-        return new DeleteResult(
-                key, reader.clock, reader.timestamp, reader.context, reader.replicas, new JsonObject(whole));
     }
 
     /** Reads the usual page of a list; returns null for anything else. */
@@ -131,6 +135,27 @@ public final class FastAnswers extends FastReader {
         } catch (RuntimeException notFast) {
             return null;
         }
+    }
+
+    private Object item(KvRequest request, Supplier<JsonObject> parser) {
+        String key = request.key();
+        require(key.equals(member(ITEM_KEY)) && took(DELETED) == (request.operation() == Operation.DELETE));
+        readValue();
+        readVersion();
+        JsonObject whole = new JsonObject(new LazyAnswer(parser, etag, expires));
+        if (request.findsValue()) {
+            require(value != null);
+            return new GetResult(key, siblings(), clock, timestamp, context, replicas, whole);
+        }
+        if (request.options().contains(RequestFields.ADD)) {
+            require(value != null && value.isJson());
+            return new AddResult(key, Long.parseLong(new String(value.bytes(), StandardCharsets.US_ASCII)), whole);
+        }
+        return switch (request.operation()) {
+            case PUT -> new PutResult(key, clock, timestamp, context, replicas, siblings(), whole);
+            case DELETE -> new DeleteResult(key, clock, timestamp, context, replicas, whole);
+            default -> null;
+        };
     }
 
     private KeyPage page(boolean partial) {

@@ -37,6 +37,11 @@ public interface Payload<T> {
     /** Returns how much longer the payload may take than a small call for one key. */
     long extraMillis();
 
+    /** Whether a node may run the items one after another, so that the timeout restarts whenever results arrive. */
+    default boolean restartsTimeout() {
+        return false;
+    }
+
     /** Returns the approximate size of the request. */
     long bytes();
 

@@ -6,6 +6,7 @@ import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -43,6 +44,42 @@ public final class BatchResults {
      * @param body the result without the {@code item} member; null if it is too long
      */
     public record Result(int item, boolean isOk, Buffer body) {}
+
+    /**
+     * The start of a result.
+     *
+     * @param members the index of the first member after {@code item}
+     */
+    private record Head(int item, int members) {
+        static Head of(byte[] json) {
+            if (!ByteScan.hasAt(json, 0, ITEM)) {
+                return new Head(0, 1);
+            }
+            int item = 0;
+            int at = ITEM.length;
+            while (at < ITEM.length + MAX_DIGITS && json[at] >= '0' && json[at] <= '9') {
+                item = 10 * item + json[at++] - '0';
+            }
+            return new Head(item, at + 1);
+        }
+    }
+
+    /** Sorts all lines of a response, and removes their numbers. Throws a RuntimeException if a number is missing or wrong. */
+    public static List<byte[]> inItemOrder(List<byte[]> lines) {
+        byte[][] sorted = new byte[lines.size()][];
+        for (int i = 0; i < sorted.length; i++) {
+            byte[] line = lines.get(i);
+            Head head = Head.of(line);
+            if (head.item() == 0) {
+                sorted[i] = line;
+            } else {
+                byte[] rest = Arrays.copyOfRange(line, head.members() - 1, line.length);
+                rest[0] = '{';
+                sorted[head.item() - 1] = rest;
+            }
+        }
+        return List.of(sorted);
+    }
 
     /** Creates a parser for results of at most {@code maxBytes} each. */
     public BatchResults(int maxBytes, Consumer<Result> reader) {
@@ -99,22 +136,15 @@ public final class BatchResults {
     }
 
     private Result cut(byte[] json) {
-        int item = 0;
-        // The index of the first remaining member. The byte before it is overwritten with the body's opening brace.
-        int members = 1;
-        if (ByteScan.hasAt(json, 0, ITEM)) {
-            int at = ITEM.length;
-            while (at < ITEM.length + MAX_DIGITS && json[at] >= '0' && json[at] <= '9') {
-                item = 10 * item + json[at++] - '0';
-            }
-            members = at + 1;
-        }
+        Head head = Head.of(json);
+        // The byte before the first remaining member is overwritten with the body's opening brace.
+        int members = head.members();
         boolean isOk = ByteScan.hasAt(json, members, OK);
         int start = members + (isOk ? OK.length : 0) - 1;
         json[start] = '{';
         boolean tooLong = length - start > maxBytes;
         length = 0;
         int size = json.length - start;
-        return new Result(item, isOk, tooLong ? null : VertxNetty.wrap(json, start, size));
+        return new Result(head.item(), isOk, tooLong ? null : VertxNetty.wrap(json, start, size));
     }
 }

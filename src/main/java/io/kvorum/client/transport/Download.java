@@ -42,6 +42,11 @@ final class Download {
         lastNanos = nowNanos;
     }
 
+    /** When the latest data arrived. */
+    long lastNanos() {
+        return lastNanos;
+    }
+
     /** Whether the body is so large and slow that other responses are probably queued behind it. */
     boolean saturatesLink() {
         return bytes >= LARGE_BYTES && lastNanos - begunNanos >= SLOW_NANOS;

@@ -19,7 +19,7 @@ final class PendingCall<T> {
     private final HttpTransport transport;
     private final Payload<T> payload;
     final Scheduler timers;
-    private final long startNanos;
+    private long startNanos;
     final long timeoutMillis;
     final Promise<T> promise = Promise.promise();
 
@@ -68,12 +68,33 @@ final class PendingCall<T> {
     void after(long millis, Runnable step) {
         timer.cancel();
         long remaining = remainingMillis();
-        timer = timers.after(Math.min(millis, remaining), millis < remaining ? step : this::deadlinePassed);
+        timer = timers.after(Math.min(millis, remaining), millis < remaining ? step : () -> expireOrRun(step));
+    }
+
+    private void expireOrRun(Runnable step) {
+        if (restart()) {
+            step.run();
+        } else {
+            deadlinePassed();
+        }
+    }
+
+    /** Restarts the timeout from the latest results, if the payload allows that and any have arrived. Returns whether it did. */
+    private boolean restart() {
+        long before = startNanos;
+        for (CallAttempt attempt : attempts) {
+            if (payload.restartsTimeout()
+                    && attempt.download != null
+                    && attempt.download.lastNanos() - startNanos > 0) {
+                startNanos = attempt.download.lastNanos();
+            }
+        }
+        return startNanos != before;
     }
 
     /** Schedules no further step. Only the end of an open attempt can still end the call before its deadline. */
     void awaitDeadline() {
-        after(timeoutMillis, this::deadlinePassed);
+        after(timeoutMillis, this::awaitDeadline);
     }
 
     /** Renews the access token and then runs the next step. The call fails if no token is available by the deadline. */

@@ -3,12 +3,17 @@ package io.kvorum.client.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.client.AddOptions;
+import io.kvorum.client.DeleteOptions;
+import io.kvorum.client.GetOptions;
 import io.kvorum.client.GetResult;
 import io.kvorum.client.KeyEntry;
 import io.kvorum.client.KeyPage;
+import io.kvorum.client.PutOptions;
 import io.kvorum.client.PutResult;
 import io.kvorum.client.protocol.Answers;
 import io.kvorum.client.protocol.Documents;
+import io.kvorum.client.protocol.KvRequest;
 import io.kvorum.request.AnswerJson;
 import io.kvorum.request.ListAnswer;
 import io.kvorum.request.ListEntry;
@@ -27,6 +32,7 @@ import io.kvorum.version.RandomRecords;
 import io.kvorum.version.Value;
 import io.kvorum.version.Versioned;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -97,11 +103,42 @@ class FastAnswersTest {
         byte[] deleted = AnswerJson.deleted(
                 new WriteAnswer("k", state, state.maxTimestamp(), EVIDENCE),
                 ContextToken.of(state).encode("k"));
-        byte[] line = ("{\"status\":200," + new String(deleted, UTF_8).strip().substring(1)).getBytes(UTF_8);
 
-        assertThat(FastAnswers.deletedItemOrNull("k", line))
-                .isEqualTo(Answers.delete(answer(line, null).json()));
-        assertThat(FastAnswers.deletedItemOrNull("other", line)).isNull();
+        assertThat(item(KvRequest.delete("k", DeleteOptions.DEFAULT), deleted))
+                .isEqualTo(Answers.delete(parsedItem(deleted)));
+        assertThat(item(KvRequest.delete("other", DeleteOptions.DEFAULT), deleted))
+                .isNull();
+        assertThat(item(KvRequest.take("k", DeleteOptions.DEFAULT), deleted)).isNull();
+    }
+
+    @Test
+    void a_batched_get_put_and_add_are_read_as_by_the_parser() {
+        Value number = Value.json("-12");
+        Versioned state = holding(number);
+        WriteAnswer written = new WriteAnswer("k", state, state.maxTimestamp(), EVIDENCE);
+        byte[] withValue = AnswerJson.writtenWithETag(written, "context", true);
+        byte[] withoutValue = AnswerJson.writtenWithETag(written, "context", false);
+
+        assertThat(item(KvRequest.get("k", GetOptions.DEFAULT), withValue))
+                .isEqualTo(Answers.get(parsedItem(withValue), Documents.parsed()));
+        assertThat(item(KvRequest.put("k", number, PutOptions.DEFAULT), withoutValue))
+                .isEqualTo(Answers.put(parsedItem(withoutValue), Documents.parsed()));
+        assertThat(item(KvRequest.add("k", 1, AddOptions.DEFAULT), withValue))
+                .isEqualTo(Answers.add(parsedItem(withValue)));
+        assertThat(item(KvRequest.add("k", 1, AddOptions.DEFAULT), withoutValue))
+                .isNull();
+    }
+
+    private static byte[] line(byte[] response) {
+        return ("{\"status\":200," + new String(response, UTF_8).strip().substring(1)).getBytes(UTF_8);
+    }
+
+    private static JsonObject parsedItem(byte[] response) {
+        return answer(line(response), null).json();
+    }
+
+    private static Object item(KvRequest request, byte[] response) {
+        return FastAnswers.itemOrNull(request, line(response), () -> parsedItem(response));
     }
 
     private static Versioned holding(Value value) {

@@ -31,6 +31,7 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.ProvidedBy;
 import io.vertx.junit5.VertxExtension;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -430,6 +431,55 @@ class RetriesTest {
                         .filter(item -> item.getString("key").equals("b"))
                         .map(item -> item.getString("value")))
                 .endsWith("small");
+    }
+
+    private static BatchRequest add(long amount, AddOptions options) {
+        return BatchRequest.add("k", amount, options);
+    }
+
+    @Test
+    void only_adds_that_commute_share_a_request_and_one_that_is_refused_is_still_repeated() {
+        script = call -> call.answerItems(item ->
+                sent.size() == 1 && amount(item) == 1 ? FakeStore.problem(FailureCode.DISK_FULL) : call.result());
+        AddOptions free = AddOptions.DEFAULT;
+        AddOptions bounded = free.max(99);
+
+        assertThat(await(client.batch(List.of(
+                        add(1, free),
+                        add(2, free),
+                        add(3, bounded),
+                        add(4, bounded),
+                        add(5, free),
+                        add(6, free.ttl(Duration.ofHours(1)))))))
+                .allMatch(BatchOutcome::succeeded);
+        assertThat(sent)
+                .map(call -> call.items().stream().map(RetriesTest::amount).toList())
+                .containsExactly(List.of(1, 2), List.of(1), List.of(3), List.of(4), List.of(5), List.of(6));
+    }
+
+    private static int amount(JsonObject item) {
+        return Integer.parseInt(item.getValue("add").toString());
+    }
+
+    @Test
+    void each_add_has_the_whole_timeout_at_a_node_that_runs_them_one_by_one() {
+        int adds = 10;
+        client = time.client(options.timeout(Duration.ofMillis(500)));
+        script = call -> {
+            call.request.response().setChunked(true);
+            for (int i = 1; i <= adds; i++) {
+                int item = adds + 1 - i;
+                JsonObject result =
+                        JsonObject.of("item", item).mergeIn(call.result().put("value", item));
+                time.after(100L * i, () -> call.request.response().write(result.encode() + "\n"));
+            }
+            time.after(100L * adds + 1, () -> call.request.response().end());
+        };
+
+        assertThat(await(client.batch(Collections.nCopies(adds, add(1, AddOptions.DEFAULT)))))
+                .map(outcome -> outcome.added().value())
+                .isSorted();
+        assertThat(sent).singleElement().matches(call -> "any".equals(call.request.getHeader("X-Kvorum-Order")));
     }
 
     @Test
