@@ -208,7 +208,6 @@ var ChainedProgress = class {
 var Deadline = class {
   #createdAt = now();
   #tick = currentTick();
-  #isStrict;
   #transport;
   #servedAt = -Infinity;
   #queuedAt = 0;
@@ -221,7 +220,7 @@ var Deadline = class {
   constructor(timeout, transport) {
     this.#transport = transport;
     this.timeout = timeout ?? DEFAULT_TIMEOUT;
-    this.#isStrict = timeout !== void 0;
+    this.isStrict = timeout !== void 0;
   }
   /**
    * When a call was last served while this one waited behind it.
@@ -232,7 +231,7 @@ var Deadline = class {
     return servedAt > this.#queuedAt ? servedAt : this.#servedAt;
   }
   get startedAt() {
-    if (this.#isStrict) return this.#createdAt;
+    if (this.isStrict) return this.#createdAt;
     const resolvedAt = this.#transport?.resolvedAt?.() ?? -Infinity;
     return Math.max(this.#createdAt, this.#tick.endedAt, this.servedAt, resolvedAt);
   }
@@ -669,9 +668,17 @@ var Call = class {
    * @type {(() => void) | undefined}
    */
   onFailedAttempt;
+  /**
+   * Is set when the call has ended.
+   * @type {Result | undefined}
+   */
+  finalResult;
   #cluster;
-  /** @type {Deferred<Result>} */
-  #result = new Deferred();
+  /**
+   * Most items of an explicit batch end before anybody waits for them, and need no promise.
+   * @type {Deferred<Result> | undefined}
+   */
+  #result;
   /** @type {Stage | undefined} */
   #stage;
   /** @type {Json | undefined} */
@@ -712,6 +719,8 @@ var Call = class {
   }
   /** Never rejects. */
   get result() {
+    this.#result ??= new Deferred();
+    if (this.finalResult) this.#result.resolve(this.finalResult);
     return this.#result.promise;
   }
   /** @param {Stage} stage */
@@ -765,7 +774,8 @@ var Call = class {
     let { error } = result;
     if (error && !this.isQueued) error = this.#cluster.explain(error);
     if (error && this.write?.isInDoubt) error = toUnknownOutcome(error);
-    this.#result.resolve(error ? { error } : result);
+    this.finalResult = error ? { error } : result;
+    this.#result?.resolve(this.finalResult);
     this.#stage?.remove(this);
     this.deadline.setQueue(void 0);
     this.onDone?.();
@@ -2408,7 +2418,7 @@ var KeyQueue = class {
   /** @param {Slot} slot */
   #hasRoomFor({ kind, placement }) {
     const [head] = this.#running.values();
-    if (!head) return true;
+    if (!head || placement.earlierAdd && this.#running.has(placement.earlierAdd)) return true;
     if (head.kind === "exclusive") return false;
     if (placement.isUrgent) return true;
     return kind === head.kind && (kind === "read" || this.#running.size < this.#maxWrites);
@@ -2816,6 +2826,17 @@ var Operation = class _Operation {
     return document && { allowed: true, remaining: document.remaining, retryAfter: 0 };
   }
   /**
+   * Returns whether both are adds that have the same effect on a key in either order.
+   * @param {Operation} other
+   */
+  commutesWith(other) {
+    const [own, others] = [this.#fields, other.#fields];
+    if (!("add" in own && "add" in others) || "min" in own || "max" in own) return false;
+    return Object.keys({ ...own, ...others }).every(
+      (name) => name === "add" || own[name]?.valueOf() === others[name]?.valueOf()
+    );
+  }
+  /**
    * Returns the entry that was read, written or taken, or throws the result's error.
    * @param {Result} result
    * @returns {Entry | undefined}
@@ -2909,10 +2930,32 @@ var MAX_PART_ITEMS = 256;
 var MAX_PART_BYTES = 512 * 1024;
 var FAILED_LOGIN_STATUSES = [401, 429];
 var Item = class {
-  /** @type {Call | undefined} */
+  /**
+   * Is set from its start until its part has ended.
+   * @type {Call | undefined}
+   */
   call;
-  /** Whether its batch has an earlier write of its key. */
-  followsWrite = false;
+  /** @type {Outcome | undefined} */
+  outcome;
+  /** Whether its batch has an earlier write of its key, and that may not have ended. */
+  hasPredecessor = false;
+  /**
+   * The add to its key that precedes it in its part.
+   * @type {Item | undefined}
+   */
+  earlierAdd;
+  /**
+   * The items with which it shares a request, unless it was started early.
+   * @type {Item[] | undefined}
+   */
+  part;
+  /**
+   * Its neighbours among the pending items of its key.
+   * @type {Item | undefined}
+   */
+  previous;
+  /** @type {Item | undefined} */
+  next;
   #dispatcher;
   #options;
   /**
@@ -2928,44 +2971,56 @@ var Item = class {
   /** @param {Item[]} [part] the items to share a request with */
   start(part) {
     if (this.call) return this.call;
-    const { pendingItems } = this.#dispatcher;
-    pendingItems.startEarlier(this.operation.key, this);
-    pendingItems.delete(this);
-    const hasPredecessor = this.followsWrite && !part;
-    this.call = this.#dispatcher.start(this.operation, { ...this.#options, part, hasPredecessor });
+    startUpTo(this.previous);
+    this.#dispatcher.pendingItems.delete(this);
+    this.part = part;
+    if (part) this.hasPredecessor = false;
+    else this.earlierAdd = void 0;
+    this.call = this.#dispatcher.start(this.operation, this.#options, this);
     return this.call;
   }
+  /** @param {import('./call.js').Result} result */
+  end(result) {
+    this.outcome = new Outcome(this.operation, result);
+    this.call = void 0;
+  }
 };
+function startUpTo(last2) {
+  if (!last2) return;
+  let first = last2;
+  while (first.previous) first = first.previous;
+  while (!last2.call) {
+    const { next } = first;
+    first.start();
+    first = next ?? last2;
+  }
+}
 var PendingItems = class {
-  /** @type {Map<string, Set<Item>>} */
-  #byKey = /* @__PURE__ */ new Map();
+  /** @type {Map<string, Item>} */
+  #lastOfKey = /* @__PURE__ */ new Map();
   /** @param {string} key */
   has(key) {
-    return this.#byKey.has(key);
+    return this.#lastOfKey.has(key);
   }
   /** @param {Item} item */
   add(item) {
     const { key } = item.operation;
-    const items = this.#byKey.get(key) ?? /* @__PURE__ */ new Set();
-    items.add(item);
-    this.#byKey.set(key, items);
+    item.previous = this.#lastOfKey.get(key);
+    if (item.previous) item.previous.next = item;
+    this.#lastOfKey.set(key, item);
   }
-  /** @param {Item} item */
+  /** @param {Item} item one that is pending */
   delete(item) {
-    const { key } = item.operation;
-    const items = this.#byKey.get(key);
-    items?.delete(item);
-    if (items?.size === 0) this.#byKey.delete(key);
+    const { previous, next, operation } = item;
+    if (previous) previous.next = next;
+    if (next) next.previous = previous;
+    else if (previous) this.#lastOfKey.set(operation.key, previous);
+    else this.#lastOfKey.delete(operation.key);
+    item.previous = item.next = void 0;
   }
-  /**
-   * @param {string} key
-   * @param {Item} [before] the first item to leave waiting
-   */
-  startEarlier(key, before) {
-    for (const item of this.#byKey.get(key) ?? []) {
-      if (item === before) return;
-      item.start();
-    }
+  /** @param {string} key */
+  startAll(key) {
+    startUpTo(this.#lastOfKey.get(key));
   }
 };
 async function runBatch(dispatcher, operations, options) {
@@ -2974,22 +3029,26 @@ async function runBatch(dispatcher, operations, options) {
   const writtenKeys = /* @__PURE__ */ new Set();
   for (const item of items) {
     const { op, key } = item.operation;
-    item.followsWrite = writtenKeys.has(key);
+    item.hasPredecessor = writtenKeys.has(key);
     if (op !== "get") writtenKeys.add(key);
     pendingItems.add(item);
   }
-  const unsentError = await sendParts(items);
-  for (const item of items) pendingItems.delete(item);
-  const outcomes = [];
-  for (const { operation, call } of items) {
-    outcomes.push(new Outcome(operation, call ? await call.result : { error: unsentError }));
-  }
-  return outcomes;
+  const error = await sendParts(items);
+  const rest = items.filter((item) => !item.outcome);
+  for (const item of rest) if (!item.call) pendingItems.delete(item);
+  for (const item of rest) item.end(item.call ? await item.call.result : { error });
+  return items.map((item) => (
+    /** @type {Outcome} */
+    item.outcome
+  ));
 }
 async function sendParts(items) {
   for (const part of splitBySize(items).flatMap(splitByKey)) {
     const calls = part.map((item) => item.start(part));
-    const [{ error }] = await Promise.all(calls.map((call) => call.result));
+    for (let index = 0; index < part.length; index++) {
+      part[index].end(calls[index].finalResult ?? await calls[index].result);
+    }
+    const error = part[0].outcome?.failure;
     const isInvalid = error instanceof RejectedError && !FAILED_LOGIN_STATUSES.includes(error.status);
     if (!error || isInvalid || calls.some((call) => call.wasAnswered)) continue;
     return new UnavailableError(
@@ -3015,11 +3074,13 @@ function splitBySize(items) {
 }
 function splitByKey(items) {
   const rounds = [];
-  const occurrences = /* @__PURE__ */ new Map();
+  const latest2 = /* @__PURE__ */ new Map();
   for (const item of items) {
     const { op, key } = item.operation;
-    const round = occurrences.get(key) ?? 0;
-    occurrences.set(key, round + 1);
+    const earlier = latest2.get(key);
+    if (earlier?.item.operation.commutesWith(item.operation)) item.earlierAdd = earlier.item;
+    const round = earlier ? earlier.round + (item.earlierAdd ? 0 : 1) : 0;
+    latest2.set(key, { item, round });
     rounds[round] ??= { writes: [], reads: [] };
     rounds[round][op === "get" ? "reads" : "writes"].push(item);
   }
@@ -3137,19 +3198,19 @@ var Dispatcher = class {
   /**
    * @param {Operation} operation
    * @param {DispatchOptions} options
+   * @param {import('./parts.js').Item} [item] the operation's place in an explicit batch
    */
-  start(operation, options) {
-    const call = new Call(
-      this.cluster,
-      { operation, part: options.part, ref: options.ref },
-      options
-    );
+  start(operation, options, item) {
+    const call = new Call(this.cluster, { operation, part: item?.part, ref: options.ref }, options);
+    const hasPredecessor = item?.hasPredecessor;
+    const earlierAdd = item?.earlierAdd?.call;
+    if (earlierAdd) call.deadline.isStrict = false;
     options.waiters?.setHead(call.deadline);
     options.ticket?.attach(call);
-    const { urgent: isUrgent, hasPredecessor } = options;
+    const isUrgent = options.urgent;
     const outbox = isUrgent ? this.#urgentOutbox : this.#outbox;
     const hasSuccessor = this.pendingItems.has(operation.key);
-    const placement = { outbox, isUrgent, hasPredecessor, hasSuccessor };
+    const placement = { outbox, isUrgent, hasPredecessor, hasSuccessor, earlierAdd };
     if (!call.isDone) this.#keyQueues.add(operation.key, call, placement);
     return call;
   }
@@ -3159,7 +3220,7 @@ var Dispatcher = class {
    * @param {DispatchOptions} options
    */
   async execute(operation, options) {
-    this.pendingItems.startEarlier(operation.key);
+    this.pendingItems.startAll(operation.key);
     const result = await (options.queue ? this.#runQueued(operation, options.queue, options) : this.start(operation, options).result);
     const decision = operation.toDecision(result);
     if (decision) return { decision };

@@ -52,7 +52,6 @@ export class ChainedProgress {
 export class Deadline {
   #createdAt = now();
   #tick = currentTick();
-  #isStrict;
   #transport;
   #servedAt = -Infinity;
   #queuedAt = 0;
@@ -66,7 +65,7 @@ export class Deadline {
   constructor(timeout, transport) {
     this.#transport = transport;
     this.timeout = timeout ?? DEFAULT_TIMEOUT;
-    this.#isStrict = timeout !== undefined;
+    this.isStrict = timeout !== undefined;
   }
 
   /**
@@ -79,7 +78,7 @@ export class Deadline {
   }
 
   get startedAt() {
-    if (this.#isStrict) return this.#createdAt;
+    if (this.isStrict) return this.#createdAt;
     const resolvedAt = this.#transport?.resolvedAt?.() ?? -Infinity;
     return Math.max(this.#createdAt, this.#tick.endedAt, this.servedAt, resolvedAt);
   }

@@ -19,8 +19,6 @@ import { Deferred, wait } from './time.js';
  * @property {boolean} [urgent] whether the call bypasses the application's calls
  * @property {import('./queue.js').QueueTerms} [queue] lets an insert wait at a node
  * @property {Ticket} [ticket] the place of the work that the call belongs to
- * @property {boolean} [hasPredecessor] whether a write of its explicit batch may still precede it
- * @property {object} [part] the part of an explicit batch that the call belongs to
  * @property {import('./deadline.js').ChainedProgress} [waiters] a queue that waits for the call
  */
 
@@ -108,20 +106,21 @@ export class Dispatcher {
   /**
    * @param {Operation} operation
    * @param {DispatchOptions} options
+   * @param {import('./parts.js').Item} [item] the operation's place in an explicit batch
    */
-  start(operation, options) {
-    const call = new Call(
-      this.cluster,
-      { operation, part: options.part, ref: options.ref },
-      options,
-    );
+  start(operation, options, item) {
+    const call = new Call(this.cluster, { operation, part: item?.part, ref: options.ref }, options);
+    const hasPredecessor = item?.hasPredecessor;
+    const earlierAdd = item?.earlierAdd?.call;
+    // A node may run a key's adds one after another, and then each has the whole timeout.
+    if (earlierAdd) call.deadline.isStrict = false;
     options.waiters?.setHead(call.deadline);
     options.ticket?.attach(call);
-    const { urgent: isUrgent, hasPredecessor } = options;
+    const isUrgent = options.urgent;
     const outbox = isUrgent ? this.#urgentOutbox : this.#outbox;
     // A batch's later items for this key may start early, and must not overtake this one.
     const hasSuccessor = this.pendingItems.has(operation.key);
-    const placement = { outbox, isUrgent, hasPredecessor, hasSuccessor };
+    const placement = { outbox, isUrgent, hasPredecessor, hasSuccessor, earlierAdd };
     if (!call.isDone) this.#keyQueues.add(operation.key, call, placement);
     return call;
   }
@@ -132,7 +131,7 @@ export class Dispatcher {
    * @param {DispatchOptions} options
    */
   async execute(operation, options) {
-    this.pendingItems.startEarlier(operation.key);
+    this.pendingItems.startAll(operation.key);
     const result = await (options.queue
       ? this.#runQueued(operation, options.queue, options)
       : this.start(operation, options).result);

@@ -179,6 +179,18 @@ export class Operation {
   }
 
   /**
+   * Returns whether both are adds that have the same effect on a key in either order.
+   * @param {Operation} other
+   */
+  commutesWith(other) {
+    const [own, others] = [this.#fields, other.#fields];
+    if (!('add' in own && 'add' in others) || 'min' in own || 'max' in own) return false;
+    return Object.keys({ ...own, ...others }).every(
+      (name) => name === 'add' || own[name]?.valueOf() === others[name]?.valueOf(),
+    );
+  }
+
+  /**
    * Returns the entry that was read, written or taken, or throws the result's error.
    * @param {Result} result
    * @returns {Entry | undefined}

@@ -3,7 +3,7 @@
 // 1. A write waits for earlier writes, and for the windows that they have left open. So no repeat
 //    undoes a later write.
 // 2. Conditional writes, adds and takes cannot undo each other, and run side by side. Those of one
-//    explicit batch still keep their order.
+//    explicit batch still keep their order, unless they are adds in one request.
 // 3. A read waits for earlier writes, until one of them has failed an attempt. The read may need
 //    fewer replicas than they do.
 // 4. A write waits for queued reads, until they have ended or failed an attempt.
@@ -31,6 +31,7 @@ const ADD_LOOKAHEAD = 64;
  * @property {boolean} [isUrgent] whether it waits for nothing but an exclusive write
  * @property {boolean} [hasPredecessor] whether it may follow a write of its own explicit batch
  * @property {boolean} [hasSuccessor] whether an explicit batch has a later item for the key
+ * @property {Call} [earlierAdd] an add in whose request it travels
  */
 
 /** Holds calls back until they may be sent. */
@@ -192,7 +193,7 @@ class KeyQueue {
   /** @param {Slot} slot */
   #hasRoomFor({ kind, placement }) {
     const [head] = this.#running.values();
-    if (!head) return true;
+    if (!head || (placement.earlierAdd && this.#running.has(placement.earlierAdd))) return true;
     if (head.kind === 'exclusive') return false;
     if (placement.isUrgent) return true;
     return kind === head.kind && (kind === 'read' || this.#running.size < this.#maxWrites);

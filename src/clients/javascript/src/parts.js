@@ -14,11 +14,33 @@ const MAX_PART_BYTES = 512 * 1024;
 const FAILED_LOGIN_STATUSES = [401, 429];
 
 /** An operation of an explicit batch. It becomes a call when it starts. */
-class Item {
-  /** @type {Call | undefined} */
+export class Item {
+  /**
+   * Is set from its start until its part has ended.
+   * @type {Call | undefined}
+   */
   call;
-  /** Whether its batch has an earlier write of its key. */
-  followsWrite = false;
+  /** @type {Outcome | undefined} */
+  outcome;
+  /** Whether its batch has an earlier write of its key, and that may not have ended. */
+  hasPredecessor = false;
+  /**
+   * The add to its key that precedes it in its part.
+   * @type {Item | undefined}
+   */
+  earlierAdd;
+  /**
+   * The items with which it shares a request, unless it was started early.
+   * @type {Item[] | undefined}
+   */
+  part;
+  /**
+   * Its neighbours among the pending items of its key.
+   * @type {Item | undefined}
+   */
+  previous;
+  /** @type {Item | undefined} */
+  next;
   #dispatcher;
   #options;
 
@@ -36,13 +58,36 @@ class Item {
   /** @param {Item[]} [part] the items to share a request with */
   start(part) {
     if (this.call) return this.call;
-    const { pendingItems } = this.#dispatcher;
-    pendingItems.startEarlier(this.operation.key, this);
-    pendingItems.delete(this);
+    startUpTo(this.previous);
+    this.#dispatcher.pendingItems.delete(this);
+    this.part = part;
     // A part starts only when the earlier ones have ended.
-    const hasPredecessor = this.followsWrite && !part;
-    this.call = this.#dispatcher.start(this.operation, { ...this.#options, part, hasPredecessor });
+    if (part) this.hasPredecessor = false;
+    else this.earlierAdd = undefined;
+    this.call = this.#dispatcher.start(this.operation, this.#options, this);
     return this.call;
+  }
+
+  /** @param {import('./call.js').Result} result */
+  end(result) {
+    this.outcome = new Outcome(this.operation, result);
+    // A large batch would otherwise keep all its calls in memory.
+    this.call = undefined;
+  }
+}
+
+/**
+ * Starts a pending item and the earlier ones of its key, in their order.
+ * @param {Item | undefined} last
+ */
+function startUpTo(last) {
+  if (!last) return;
+  let first = last;
+  while (first.previous) first = first.previous;
+  while (!last.call) {
+    const { next } = first;
+    first.start();
+    first = next ?? last;
   }
 }
 
@@ -51,39 +96,35 @@ class Item {
  * them early, so that it neither overtakes them nor waits for a whole bulk load.
  */
 export class PendingItems {
-  /** @type {Map<string, Set<Item>>} */
-  #byKey = new Map();
+  /** @type {Map<string, Item>} */
+  #lastOfKey = new Map();
 
   /** @param {string} key */
   has(key) {
-    return this.#byKey.has(key);
+    return this.#lastOfKey.has(key);
   }
 
   /** @param {Item} item */
   add(item) {
     const { key } = item.operation;
-    const items = this.#byKey.get(key) ?? new Set();
-    items.add(item);
-    this.#byKey.set(key, items);
+    item.previous = this.#lastOfKey.get(key);
+    if (item.previous) item.previous.next = item;
+    this.#lastOfKey.set(key, item);
   }
 
-  /** @param {Item} item */
+  /** @param {Item} item one that is pending */
   delete(item) {
-    const { key } = item.operation;
-    const items = this.#byKey.get(key);
-    items?.delete(item);
-    if (items?.size === 0) this.#byKey.delete(key);
+    const { previous, next, operation } = item;
+    if (previous) previous.next = next;
+    if (next) next.previous = previous;
+    else if (previous) this.#lastOfKey.set(operation.key, previous);
+    else this.#lastOfKey.delete(operation.key);
+    item.previous = item.next = undefined;
   }
 
-  /**
-   * @param {string} key
-   * @param {Item} [before] the first item to leave waiting
-   */
-  startEarlier(key, before) {
-    for (const item of this.#byKey.get(key) ?? []) {
-      if (item === before) return;
-      item.start();
-    }
+  /** @param {string} key */
+  startAll(key) {
+    startUpTo(this.#lastOfKey.get(key));
   }
 }
 
@@ -98,18 +139,15 @@ export async function runBatch(dispatcher, operations, options) {
   const writtenKeys = new Set();
   for (const item of items) {
     const { op, key } = item.operation;
-    item.followsWrite = writtenKeys.has(key);
+    item.hasPredecessor = writtenKeys.has(key);
     if (op !== 'get') writtenKeys.add(key);
     pendingItems.add(item);
   }
-  const unsentError = await sendParts(items);
-  for (const item of items) pendingItems.delete(item);
-
-  const outcomes = [];
-  for (const { operation, call } of items) {
-    outcomes.push(new Outcome(operation, call ? await call.result : { error: unsentError }));
-  }
-  return outcomes;
+  const error = await sendParts(items);
+  const rest = items.filter((item) => !item.outcome);
+  for (const item of rest) if (!item.call) pendingItems.delete(item);
+  for (const item of rest) item.end(item.call ? await item.call.result : { error });
+  return items.map((item) => /** @type {Outcome} */ (item.outcome));
 }
 
 /**
@@ -119,7 +157,10 @@ export async function runBatch(dispatcher, operations, options) {
 async function sendParts(items) {
   for (const part of splitBySize(items).flatMap(splitByKey)) {
     const calls = part.map((item) => item.start(part));
-    const [{ error }] = await Promise.all(calls.map((call) => call.result));
+    for (let index = 0; index < part.length; index++) {
+      part[index].end(calls[index].finalResult ?? (await calls[index].result));
+    }
+    const error = part[0].outcome?.failure;
     const isInvalid =
       error instanceof RejectedError && !FAILED_LOGIN_STATUSES.includes(error.status);
     if (!error || isInvalid || calls.some((call) => call.wasAnswered)) continue;
@@ -150,17 +191,21 @@ function splitBySize(items) {
 }
 
 /**
- * Returns parts that name no key twice, and have only reads or only writes.
+ * Returns parts that have only reads or only writes. They name a key twice only in adds that
+ * commute, so that no repeat can undo a later operation.
  * @param {Item[]} items
  */
 function splitByKey(items) {
   /** @type {{ writes: Item[], reads: Item[] }[]} */
   const rounds = [];
-  const occurrences = new Map();
+  /** @type {Map<string, { item: Item, round: number }>} */
+  const latest = new Map();
   for (const item of items) {
     const { op, key } = item.operation;
-    const round = occurrences.get(key) ?? 0;
-    occurrences.set(key, round + 1);
+    const earlier = latest.get(key);
+    if (earlier?.item.operation.commutesWith(item.operation)) item.earlierAdd = earlier.item;
+    const round = earlier ? earlier.round + (item.earlierAdd ? 0 : 1) : 0;
+    latest.set(key, { item, round });
     rounds[round] ??= { writes: [], reads: [] };
     rounds[round][op === 'get' ? 'reads' : 'writes'].push(item);
   }

@@ -108,6 +108,31 @@ test("a later call leaves a batch's atomic writes of one key in order", async (t
   await Promise.all([batch, read]);
 });
 
+test('only adds that commute share a request, and a later call waits for them', async (t) => {
+  const { kv, serve } = connectByHand(t);
+  const options = [{}, {}, { ttl: 60 }, { ttl: 60 }, { min: 0 }, { min: 0 }];
+  const batch = kv.batch(options.map((each) => Operation.add('k', 1, each)));
+  const lengths = [await serve(), await serve(), await serve()].map(({ length }) => length);
+  const read = kv.get('k');
+  assert.deepEqual([lengths, await serve(), await serve()], [[2, 2, 1], ['patch k'], ['get k']]);
+  await Promise.all([batch, read]);
+});
+
+test('each add of a batch has the whole timeout if a node runs them one by one', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const { kv, requests, advance } = connectByHand(t);
+  const batch = kv.batch(Array(3).fill(Operation.add('k')), { timeout: 100 });
+  while (requests.length === 0) await setImmediate();
+  for (const item of [1, 2, 3]) {
+    advance(60);
+    t.mock.timers.tick(60);
+    requests[0].answer(item);
+    await setImmediate();
+  }
+  requests[0].end();
+  assert((await batch).every(({ succeeded }) => succeeded));
+});
+
 test('each call of a request keeps its own result, signal and timeout', async (t) => {
   const { kv, requests } = connectByHand(t, { maxAnswerBytes: 200 });
   const controller = new AbortController();

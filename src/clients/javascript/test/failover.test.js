@@ -270,7 +270,7 @@ test('an add does not report an open one as done', async (t) => {
 
 test('a batch repeats its writes with their ids, and keeps the order of a key', async (t) => {
   const node = await mock(t, 'drop', 'ok');
-  const outcomes = await connect(t, [node]).batch([Operation.add('a', 1), Operation.add('a', 2), Operation.add('b', 3)]);
+  const outcomes = await connect(t, [node]).batch([Operation.add('a', 1), Operation.add('a', 2, { max: 9 }), Operation.add('b', 3)]);
   assert(outcomes.every((outcome) => outcome.succeeded));
   assert.deepEqual(node.items.map((item) => item.add), ['1', '3', '1', '3', '2']);
   assert.deepEqual([node.items[0].id, node.items[1].id], [node.items[2].id, node.items[3].id]);
@@ -279,7 +279,7 @@ test('a batch repeats its writes with their ids, and keeps the order of a key', 
 test('a batch goes on after an item of unknown outcome, but not after a part that no node has served', async (t) => {
   const lost = problem(504, 'outcome_unknown', { repeatable: false });
   const node = await mock(t, (items) => (items.length === 1 ? lost : 'ok'));
-  const outcomes = await connect(t, [node]).batch([Operation.add('h'), Operation.add('h'), ...puts(1000)]);
+  const outcomes = await connect(t, [node]).batch([Operation.add('h'), Operation.take('h'), ...puts(1000)]);
   assert.deepEqual(outcomes.flatMap(({ succeeded }, index) => (succeeded ? [] : index)), [1]);
   const proxy = await mock(t, 502);
   await connect(t, [proxy], { retryWrites: false }).batch(puts(1000));

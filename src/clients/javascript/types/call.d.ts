@@ -59,6 +59,11 @@ export class Call {
      * @type {(() => void) | undefined}
      */
     onFailedAttempt: (() => void) | undefined;
+    /**
+     * Is set when the call has ended.
+     * @type {Result | undefined}
+     */
+    finalResult: Result | undefined;
     operation: Operation | undefined;
     path: string | undefined;
     queue: import("./queue.js").QueueTerms | undefined;

@@ -20,6 +20,7 @@ export class Deadline {
      */
     constructor(timeout: number | undefined, transport?: import("./transport.js").Transport);
     timeout: number;
+    isStrict: boolean;
     /**
      * When a call was last served while this one waited behind it.
      * @returns {number}

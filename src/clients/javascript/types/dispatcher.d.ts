@@ -7,8 +7,6 @@
  * @property {boolean} [urgent] whether the call bypasses the application's calls
  * @property {import('./queue.js').QueueTerms} [queue] lets an insert wait at a node
  * @property {Ticket} [ticket] the place of the work that the call belongs to
- * @property {boolean} [hasPredecessor] whether a write of its explicit batch may still precede it
- * @property {object} [part] the part of an explicit batch that the call belongs to
  * @property {import('./deadline.js').ChainedProgress} [waiters] a queue that waits for the call
  */
 /** @typedef {CallOptions & QueueOptions} DispatchOptions */
@@ -44,8 +42,9 @@ export class Dispatcher {
     /**
      * @param {Operation} operation
      * @param {DispatchOptions} options
+     * @param {import('./parts.js').Item} [item] the operation's place in an explicit batch
      */
-    start(operation: Operation, options: DispatchOptions): Call;
+    start(operation: Operation, options: DispatchOptions, item?: import("./parts.js").Item): Call;
     /**
      * Runs an operation in the order of its key, and throws if it fails.
      * @param {Operation} operation
@@ -85,14 +84,6 @@ export type QueueOptions = {
      * the place of the work that the call belongs to
      */
     ticket?: Ticket | undefined;
-    /**
-     * whether a write of its explicit batch may still precede it
-     */
-    hasPredecessor?: boolean | undefined;
-    /**
-     * the part of an explicit batch that the call belongs to
-     */
-    part?: object | undefined;
     /**
      * a queue that waits for the call
      */

@@ -111,6 +111,11 @@ export class Operation {
      */
     toDecision({ document, error }: Result): RateLimitDecision | undefined;
     /**
+     * Returns whether both are adds that have the same effect on a key in either order.
+     * @param {Operation} other
+     */
+    commutesWith(other: Operation): boolean;
+    /**
      * Returns the entry that was read, written or taken, or throws the result's error.
      * @param {Result} result
      * @returns {Entry | undefined}

@@ -4,6 +4,7 @@
  * @property {boolean} [isUrgent] whether it waits for nothing but an exclusive write
  * @property {boolean} [hasPredecessor] whether it may follow a write of its own explicit batch
  * @property {boolean} [hasSuccessor] whether an explicit batch has a later item for the key
+ * @property {Call} [earlierAdd] an add in whose request it travels
  */
 /** Holds calls back until they may be sent. */
 export class KeyQueues {
@@ -39,6 +40,10 @@ export type Placement = {
      * whether an explicit batch has a later item for the key
      */
     hasSuccessor?: boolean | undefined;
+    /**
+     * an add in whose request it travels
+     */
+    earlierAdd?: Call | undefined;
 };
 export type Slot = {
     placement: Placement;

@@ -1,14 +1,14 @@
 """Explicit batches and lists."""
 
 import logging
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from urllib.parse import quote, urlencode
 
 from ._admission import Ticket
 from ._errors import KvorumError, RejectedError, UnavailableError, UnknownOutcomeError
 from ._operations import Operation, Outcome, outcome_of
-from ._request import Request
+from ._request import Request, create_part, deadlines_of
 from ._session import Session
 from ._values import Entry, decode_entry
 
@@ -29,8 +29,8 @@ async def run_batch(
     """
 
     def requests_of(part: list[int]) -> dict[int, Request]:
-        transport = session.transport
-        return {index: Request(transport, timeout, operation=operations[index]) for index in part}
+        requests = create_part(session.transport, timeout, [operations[index] for index in part])
+        return dict(zip(part, requests, strict=True))
 
     async def run() -> list[Outcome]:
         unsent = map(requests_of, _split(operations))
@@ -57,8 +57,8 @@ async def _run_parts(
     for part in parts:
         requests = list(part.values())
         # Each part has the whole timeout.
-        for request in requests:
-            request.deadline.restart()
+        for deadline in deadlines_of(requests):
+            deadline.restart()
         await session.send(requests, ticket)
         for index, request in part.items():
             assert request.result is not None
@@ -78,16 +78,21 @@ async def _run_parts(
 def _split(operations: list[Operation]) -> Iterator[list[int]]:
     """The indexes of each part.
 
-    No part names a key twice, so that a repeat cannot overtake a later operation on its key. Reads
-    travel apart, so that large values do not delay the results of writes.
+    A part names a key twice only in adds that commute, so that no repeat can undo a later
+    operation. Reads travel apart, so that large values do not delay the results of writes.
     """
     for indexes in _split_by_size(operations):
         parts: defaultdict[tuple[int, bool], list[int]] = defaultdict(list)
-        occurrences: Counter[str] = Counter()
+        # The latest operation of each key, and how many of the key's parts precede it.
+        latest: dict[str, tuple[Operation, int]] = {}
         for index in indexes:
             operation = operations[index]
-            occurrences[operation.key] += 1
-            parts[occurrences[operation.key], operation.op == "get"].append(index)
+            rank = 0
+            if operation.key in latest:
+                earlier, rank = latest[operation.key]
+                rank += not operation.commutes_with(earlier)
+            latest[operation.key] = operation, rank
+            parts[rank, operation.op == "get"].append(index)
         for position in sorted(parts):
             yield parts[position]
 

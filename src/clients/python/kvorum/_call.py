@@ -11,7 +11,7 @@ Whether a write may be repeated is up to its Write.
 from ._attempt import LARGE_BYTES, Attempt
 from ._endpoints import Endpoint, healthiest
 from ._errors import KvorumError, UnknownOutcomeError
-from ._request import Request
+from ._request import Request, deadlines_of
 from ._time import backoff, now
 from ._transport import OVERDUE, Transport
 from ._writes import MAX_REFUSED_IDS, REFUSED_ID_CODES
@@ -35,11 +35,13 @@ class Call:
     def __init__(self, transport: Transport, requests: list[Request]) -> None:
         self._transport = transport
         self.requests = requests
-        for request in requests:
-            request.deadline.leave_queue()
+        self._deadlines = deadlines_of(requests)
+        for deadline in self._deadlines:
+            deadline.leave_queue()
         self._started_at = now()
-        self._deadline = max([request.deadline.time for request in requests])
-        self._timeout = min([request.timeout for request in requests])
+        self._deadline = max([deadline.time for deadline in self._deadlines])
+        self._timeout = min([deadline.timeout for deadline in self._deadlines])
+        self._has_adds_in_row = any([request.follows_add for request in requests])
         self._size = sum([request.size for request in requests])
         self._request_id = transport.next_request_id()
         self._token = ""
@@ -80,10 +82,11 @@ class Call:
     async def _prepare(self) -> None:
         self._transport.record_call()
         self._token = await self._transport.token.get(self._deadline)
+        # An attempt that the deadline cuts off would turn a definite failure into an unknown.
+        is_late = {each: each.remaining() <= min(0.5, each.timeout / 4) for each in self._deadlines}
         for request in self.requests:
             request.request_id = self._request_id
-            # An attempt that the deadline cuts off would turn a definite failure into an unknown.
-            if request.deadline.remaining() <= min(0.5, request.timeout / 4):
+            if is_late[request.deadline]:
                 request.give_up()
 
     async def _make_attempts(self) -> None:
@@ -148,12 +151,18 @@ class Call:
         """Waits for the open attempts, and processes what they have received."""
         exchanges = [attempt.exchange for attempt in self._open]
         await self._transport.runtime.network.wait(exchanges, min(timeout, self._deadline - now()))
-        if self._transport.resolved_at() > self._started_at:
-            self._deadline = max([request.deadline.time for request in self.requests])
+        pending = self.count_pending() if self._has_adds_in_row else 0
         for attempt in self._open.copy():
             attempt.advance(is_hedged=len(self._open) > 1)
             if attempt.has_ended:
                 self._open.remove(attempt)
+        # A node may run a key's adds one after another, and then each has the whole timeout.
+        has_advanced = pending and self.count_pending() < pending
+        if has_advanced:
+            for deadline in self._deadlines:
+                deadline.restart()
+        if has_advanced or self._transport.resolved_at() > self._started_at:
+            self._deadline = max([deadline.time for deadline in self._deadlines])
 
     async def _pause(self, seconds: float) -> None:
         end = now() + seconds

@@ -69,7 +69,7 @@ class Deadline:
         return True
 
 
-def align_deadlines(deadlines: list[Deadline]) -> None:
+def align_deadlines(deadlines: set[Deadline]) -> None:
     """The requests of one caller wait for each other's batches, so they restart together."""
     latest = max(deadline.started_at for deadline in deadlines)
     for deadline in deadlines:

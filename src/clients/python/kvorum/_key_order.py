@@ -15,6 +15,7 @@ import itertools
 import math
 from collections import OrderedDict
 from collections.abc import Callable
+from copy import copy
 from enum import Enum, auto
 
 from ._deadline import Deadline
@@ -53,6 +54,8 @@ class _Queue:
         self.yielding_reads: dict[Request, bool] = {}
         # Those of them that an earlier write in `running` still holds up, oldest first.
         self.blocked_reads: OrderedDict[Request, None] = OrderedDict()
+        # The running adds that share the connection of an earlier one.
+        self.following_adds: set[Request] = set()
         self._positions = itertools.count()
         self.failing_writes: set[Request] = set()
         self.served_at = -math.inf
@@ -70,6 +73,8 @@ class _Queue:
         self._head = request.deadline
         request.position = next(self._positions)
         self.running[request] = is_progress
+        if request.follows_add:
+            self.following_adds.add(request)
 
     def is_empty(self) -> bool:
         return not (self.running or self.waiting or self.yielding_reads)
@@ -145,7 +150,9 @@ class _Queue:
             return True
         if kind is not self.running_kind or kind is _Kind.PLAIN_WRITE:
             return False
-        return kind is _Kind.READ or len(self.running) < self.max_writes
+        if kind is _Kind.READ or request.follows_add:
+            return True
+        return len(self.running) - len(self.following_adds) < self.max_writes
 
 
 class KeyOrder:
@@ -154,37 +161,45 @@ class KeyOrder:
         *,
         max_writes: int,
         adds_overtake: bool,
+        batch_moved_at: Callable[[], float],
         send_pipeline: Callable[[list[Request]], None] | None,
     ) -> None:
         """`max_writes` is how many writes of one key may run at once."""
         self._max_writes = max_writes
         self._adds_overtake = adds_overtake
+        self._batch_moved_at = batch_moved_at
         self._send_pipeline = send_pipeline
         self._queues: dict[str, _Queue] = {}
         # The reads of keys without a queue. Most meet no write, and so are spared its cost.
         self._lone_reads: dict[str, dict[Request, None]] = {}
+        # Likewise, a write that is its key's only request.
+        self._lone_writes: dict[str, Request] = {}
 
     def join(self, request: Request, *, is_urgent: bool) -> None:
         """Sets `has_turn` on the request, now or later. An urgent one overtakes reads."""
-        operation = request.operation
-        queue = self._queues.get(request.key)
-        is_queued = queue and (request in queue.waiting or request in queue.blocked_reads)
-        if request.has_turn or is_queued:
+        if request.has_turn:
             return
-        if not operation or (is_urgent and not request.write):
+        key = request.key
+        queue = self._queues.get(key)
+        if queue and (request in queue.waiting or request in queue.blocked_reads):
+            return
+        if not request.operation or (is_urgent and not request.write):
             request.has_turn = True
             return
         request.on_failed_attempt = self._record_failed_attempt
-        if request.write:
-            kind = _Kind.PLAIN_WRITE if operation.is_plain else _Kind.ATOMIC_WRITE
-        elif queue:
-            kind = _Kind.READ
-        else:
-            self._lone_reads.setdefault(request.key, {})[request] = None
+        is_first = not queue and key not in self._lone_writes
+        if is_first and not request.write:
+            self._lone_reads.setdefault(key, {})[request] = None
             request.has_turn = True
-            return
+        elif is_first and key not in self._lone_reads:
+            self._lone_writes[key] = request
+            request.has_turn = True
+        else:
+            self._enqueue(request, queue or self._create_queue(key), is_urgent=is_urgent)
 
-        queue = queue or self._create_queue(request.key)
+    def _enqueue(self, request: Request, queue: _Queue, *, is_urgent: bool) -> None:
+        kind = _kind_of(request)
+        self._count_reservation(request, queue)
         if queue.is_empty():
             queue.running_kind = kind
             queue.run(request)
@@ -192,22 +207,26 @@ class KeyOrder:
         if is_urgent and queue.running_kind is not _Kind.PLAIN_WRITE:
             queue.run(request)
             return
-        request.may_pipeline = not is_urgent
+        request.may_pipeline = not is_urgent and not request.is_reserved
         queue.waiting[request] = kind
         queue.advance()
         if queue.failing_writes and kind is _Kind.READ:
             request.has_turn = True
         if not request.has_turn:
+            # The rest of its part may be sent meanwhile.
+            request.deadline = copy(request.deadline)
             request.deadline.enter_queue(queue.moved_at)
 
-    def reserve(self, request: Request, batch_moved_at: Callable[[], float]) -> None:
+    def reserve(self, request: Request) -> None:
         """Joins a request that will be sent later. Joining it again then changes nothing."""
-        queue = self._queues.get(request.key) or self._create_queue(request.key)
-        queue.batch_moved_at = batch_moved_at
-        # It holds no connection yet, so it must not take the place of another write.
-        queue.max_writes += 1
+        request.is_reserved = True
         self.join(request, is_urgent=False)
-        request.may_pipeline = False
+
+    def _count_reservation(self, request: Request, queue: _Queue) -> None:
+        if request.is_reserved:
+            queue.batch_moved_at = self._batch_moved_at
+            # It holds no connection yet, so it must not take the place of another write.
+            queue.max_writes += 1
 
     def leave(self, request: Request) -> None:
         """If this is interrupted, calling it again completes it."""
@@ -215,7 +234,10 @@ class KeyOrder:
             reads.pop(request, None)
             if not reads:
                 del self._lone_reads[request.key]
+        if self._lone_writes.get(request.key) is request:
+            del self._lone_writes[request.key]
         if queue := self._queues.get(request.key):
+            queue.following_adds.discard(request)
             queue.blocked_reads.pop(request, None)
             is_progress = queue.running.pop(request, False)
             is_progress |= queue.yielding_reads.pop(request, False)
@@ -231,10 +253,17 @@ class KeyOrder:
                 del self._queues[request.key]
 
     def _create_queue(self, key: str) -> _Queue:
-        queue = self._queues[key] = _Queue(self._max_writes, adds_overtake=self._adds_overtake)
-        for read in self._lone_reads.pop(key, ()):
-            if not read.is_sent:
-                queue.run(read)
+        queue = _Queue(self._max_writes, adds_overtake=self._adds_overtake)
+        earlier = [read for read in self._lone_reads.get(key, ()) if not read.is_sent]
+        if key in self._lone_writes:
+            earlier = [self._lone_writes[key]]
+        for request in earlier:
+            queue.running_kind = _kind_of(request)
+            self._count_reservation(request, queue)
+            queue.run(request)
+        self._queues[key] = queue
+        self._lone_reads.pop(key, None)
+        self._lone_writes.pop(key, None)
         return queue
 
     def _record_failed_attempt(self, request: Request) -> None:
@@ -242,7 +271,7 @@ class KeyOrder:
             _release_from_pipeline(request)
             self.leave(request)
             return
-        queue = self._queues[request.key]
+        queue = self._queues.get(request.key) or self._create_queue(request.key)
         for read in [each for each in request.pipeline or () if not each.write]:
             _release_from_pipeline(read)
             if read in queue.running:
@@ -252,6 +281,12 @@ class KeyOrder:
                 if not waiter.write:
                     _give_turn(waiter)
         queue.failing_writes.add(request)
+
+
+def _kind_of(request: Request) -> _Kind:
+    if not request.operation or not request.write:
+        return _Kind.READ
+    return _Kind.PLAIN_WRITE if request.operation.is_plain else _Kind.ATOMIC_WRITE
 
 
 def _is_add(request: Request) -> bool:

@@ -62,6 +62,13 @@ class Operation:
         """Whether it is an add or a rate limit, any number of which share a round."""
         return "add" in self.options or "rate" in self.options
 
+    def commutes_with(self, other: Operation) -> bool:
+        """Whether both are adds that have the same effect on a key in either order."""
+        options = self.options
+        if "add" not in options or "min" in options or "max" in options:
+            return False
+        return "add" in other.options and options | {"add": ""} == other.options | {"add": ""}
+
     @staticmethod
     def get(key: str, *, r: Quorum | None = None, linearizable: bool = False) -> Operation:
         if linearizable and r not in (None, "linearizable"):

@@ -16,7 +16,7 @@ from ._key_order import KeyOrder
 from ._lock_wait import LockWaits
 from ._operations import Operation, Outcome, outcome_of
 from ._rate_limit import RateLimitDecision
-from ._request import Request
+from ._request import Request, deadlines_of
 from ._runtime import Condition, Runtime, Work
 from ._settings import Settings
 from ._spare_renewer import SpareRenewer
@@ -66,6 +66,7 @@ class Session:
             # A busy counter leaves a connection to the other keys.
             max_writes=max(settings.connections, _DEFAULT_CONNECTIONS) - 1,
             adds_overtake=settings.connections > 1,
+            batch_moved_at=lambda: self._batcher.moved_at,
             send_pipeline=self._batcher.add_pipeline if uses_pipelines else None,
         )
         self._in_flight: set[Ticket] = set()
@@ -183,7 +184,7 @@ class Session:
     async def send(
         self, requests: list[Request], ticket: Ticket | None = None, *, is_urgent: bool = False
     ) -> None:
-        """Gives requests for different keys their results. Those that are ready travel together."""
+        """Gives one request, or those of one part, their results. Ready ones travel together."""
         batcher = self._urgent_batcher if is_urgent else self._batcher
         submission = None
         try:
@@ -205,10 +206,9 @@ class Session:
                     ready, unsent = await self._wait_for_turns(unsent)
                     if requests[0].pipeline:
                         await batcher.wait_for_pipeline(requests[0])
-                for request in ready:
-                    await self._wait_for_window(request)
+                await self._wait_for_windows(ready)
                 if len(requests) > 1:
-                    align_deadlines([request.deadline for request in requests])
+                    align_deadlines(deadlines_of(requests))
                 submission = Submission(ready)
                 if not all(map(Request.has_ended, ready)) and not self.transport.is_stopped:
                     await batcher.send(submission)
@@ -221,9 +221,10 @@ class Session:
             self._finish(requests)
             raise
 
-    async def _wait_for_window(self, request: Request) -> None:
-        if request.write and (delay := request.write.delay()):
-            await self.runtime.sleep(min(delay, request.deadline.remaining()))
+    async def _wait_for_windows(self, requests: list[Request]) -> None:
+        for request in requests:
+            if request.write and (delay := request.write.delay()):
+                await self.runtime.sleep(min(delay, request.deadline.remaining()))
 
     @contextmanager
     def reserve_turns(self, requests: list[Request]) -> Iterator[None]:
@@ -231,7 +232,7 @@ class Session:
         try:
             with self.transport.mutex:
                 for request in requests:
-                    self._key_order.reserve(request, lambda: self._batcher.moved_at)
+                    self._key_order.reserve(request)
             yield
         finally:
             with self.transport.mutex:
@@ -241,8 +242,8 @@ class Session:
     async def _wait_for_turns(self, requests: list[Request]) -> tuple[list[Request], list[Request]]:
         """Waits until some are ready, and returns those and the rest."""
         first = requests[0]
-        for request in filterfalse(_is_ready, requests):
-            request.changed = first.changed
+        if all([request.has_turn for request in requests]):
+            return requests, []
         if not await first.deadline.wait_for(first.changed, lambda: any(map(_is_ready, requests))):
             first.give_up()
         with self.transport.mutex:

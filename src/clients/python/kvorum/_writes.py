@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import os
 
-from ._errors import Json, KvorumError, Result, UnavailableError, UnknownOutcomeError
+from ._errors import KvorumError, Result, UnavailableError, UnknownOutcomeError
 from ._time import now
 
 # A round stores these refusals in a receipt, so that no earlier attempt can still apply.
@@ -31,6 +31,7 @@ MAX_REFUSED_IDS = 3
 # A healthy node can pause for about this many seconds.
 _SHORTEST_WINDOW = 0.1
 _COUNTER_BITS = 16
+_COUNTER_MASK = (1 << _COUNTER_BITS) - 1
 
 
 def packed(timestamp: str) -> int:
@@ -40,8 +41,7 @@ def packed(timestamp: str) -> int:
 
 
 def unpacked(timestamp: int) -> str:
-    millis, counter = divmod(timestamp, 1 << _COUNTER_BITS)
-    return f"{millis}.{counter:05}"
+    return f"{timestamp >> _COUNTER_BITS}.{str(timestamp & _COUNTER_MASK).zfill(5)}"
 
 
 def is_unrepeatable(result: Result) -> bool:
@@ -145,8 +145,8 @@ class Write:
         end = self._last_window_end()
         return self._ids.seconds_until(end) if end else 0
 
-    def begin(self, attempt: object, window: float, time_left: float) -> Json:
-        """The fields of an attempt. `window` is how long a healthy node may take to get to it."""
+    def begin(self, attempt: object, window: float, time_left: float) -> str:
+        """An attempt's JSON members. `window` is how long a healthy node may take to get to it."""
         assert self.can_repeat, "a write without an id is never repeated"
         repeats = len(self._in_doubt)
         start = self._ids.tick(after=self._last_window_end())
@@ -155,20 +155,20 @@ class Write:
         self._begun_at = now()
         self._in_doubt[attempt] = 0
         if not self._id:
-            return {}
+            return ""
 
         # Births under a new name are earlier, and must not take back what this id has reported.
         self._done = max(self._done if repeats else 0, self._ids.oldest_birth(self._key) - 1)
-        fields: Json = {"id": self._id, "done": unpacked(self._done)}
+        fields = f'"id":"{self._id}","done":"{unpacked(self._done)}"'
         if not repeats:
-            fields["first"] = True
+            fields += ',"first":true'
         if self._is_plain:
             wanted = max(self._min_window, window * 2 ** min(repeats, 2))
             # A window beyond the call's deadline would only delay later writes.
             length = max(_SHORTEST_WINDOW, min(wanted, time_left))
             end = ((start >> _COUNTER_BITS) + int(length * 1000)) << _COUNTER_BITS
             self._in_doubt[attempt] = end
-            fields["window"] = f"{unpacked(start)}-{unpacked(end)}"
+            fields += f',"window":"{unpacked(start)}-{unpacked(end)}"'
         return fields
 
     def refused(self, attempt: object) -> None:
@@ -208,7 +208,7 @@ class Write:
         return True
 
     def end(self) -> None:
-        if any(self._in_doubt.values()):
+        if self._in_doubt and any(self._in_doubt.values()):
             self._ids.abandon_window(self._key, self._last_window_end())
         self._ids.unregister(self._key, self)
 
@@ -225,7 +225,8 @@ class Write:
             self._ids.unregister(self._key, self)
 
     def _last_window_end(self) -> int:
-        return max([self._ids.abandoned_window_end(self._key), *self._in_doubt.values()])
+        end = self._ids.abandoned_window_end(self._key)
+        return max(end, *self._in_doubt.values()) if self._in_doubt else end
 
     def _is_latest(self, attempt: object) -> bool:
         return attempt is next(reversed(self._in_doubt), None)

@@ -6,12 +6,14 @@ import time
 from collections.abc import Awaitable, Callable
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
+from typing import Any
 
 import pytest
 from conftest import LONG, Mock, MockNode, problem, until
 
 from kvorum import AsyncKvorum, Kvorum, Operation, UnavailableError, UnknownOutcomeError
 from kvorum._fairness import UpdatePacing
+from kvorum._request import Request
 from kvorum._time import now
 
 
@@ -421,6 +423,26 @@ def test_a_batch_behind_a_burst_on_one_key_keeps_the_time_for_its_other_keys(
     node = mock()
     slow_down(node, monkeypatch)
     asyncio.run(main())
+
+
+def test_each_add_of_a_batch_has_the_whole_timeout_if_a_node_runs_them_one_by_one(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def record_slowly(request: Request, *arguments: Any) -> None:
+        served.append(request)
+        record_success(request, *arguments)
+
+    served: list[Request] = []
+    record_success = Request.record_success
+    monkeypatch.setattr(Request, "record_success", record_slowly)
+    monkeypatch.setattr("kvorum._call.Call._choose_hedge", lambda *_: None)
+    for module in "call", "deadline":
+        monkeypatch.setattr(f"kvorum._{module}.now", lambda: now() + len(served) * LONG / 2)
+    # These results are too long to arrive at once.
+    node = mock({"value": 1, "timestamp": "1.00000", "padding": "x" * 1_000_000})
+    with Kvorum(node.url, timeout=LONG) as kv:
+        assert all(outcome.succeeded for outcome in kv.batch([Operation.add("k")] * 4))
+    assert len(node.batches) == 1
 
 
 def test_a_read_follows_the_last_part_of_an_earlier_batch_however_long_that_takes(

@@ -2,6 +2,7 @@
 
 import asyncio
 import gc
+import json
 import socket
 import threading
 import time
@@ -34,6 +35,10 @@ FULL, QUOTA, FAILED = (
 
 def birth(item: Json) -> int:
     return packed(item["id"].split("-")[0])
+
+
+def begin(write: Write, attempt: str, seconds: float = 1, time_left: float = LONG) -> Json:
+    return dict(json.loads("{" + write.begin(attempt, seconds, time_left) + "}"))
 
 
 def window(item: Json) -> list[int]:
@@ -96,7 +101,7 @@ def test_slow_downloads_do_not_widen_windows(mock: Mock) -> None:
 def test_a_window_ends_at_the_deadline_but_is_never_empty(time_left: float, millis: int) -> None:
     ids = WriteIds()
     ids.hear(1_800_000_000_000, float("inf"))
-    opens, closes = window(Write(ids, "k", plain=True, retry=True).begin(object(), 40, time_left))
+    opens, closes = window(begin(Write(ids, "k", plain=True, retry=True), "first", 40, time_left))
     assert (closes >> 16) - (opens >> 16) == millis
 
 
@@ -351,11 +356,20 @@ def test_a_batch_repeats_its_writes_with_their_ids_and_keeps_the_order_of_a_key(
         assert all(
             outcome.succeeded
             for outcome in kv.batch(
-                [Operation.add("a", 1), Operation.add("a", 2), Operation.add("b", 3)]
+                [Operation.add("a", 1), Operation.add("a", 2, max=9), Operation.add("b", 3)]
             )
         )
     assert [item["add"] for item in node.items] == ["1", "3", "1", "3", "2"]
     assert [item["id"] for item in node.items[:2]] == [item["id"] for item in node.items[2:4]]
+
+
+def test_only_adds_that_commute_share_a_request(mock: Mock) -> None:
+    node = mock()
+    options: list[Json] = [{}, {}, {"ttl": 60}, {"ttl": 60}, {"min": 0}, {"min": 0}, {}]
+    with Kvorum(node.url, timeout=LONG) as kv:
+        kv.batch(Operation.add("k", amount, **each) for amount, each in enumerate(options))
+    amounts = ["".join(item["add"] for item in items) for _, items in node.batches]
+    assert amounts == ["01", "23", "4", "5", "6"]
 
 
 def test_a_batch_stops_after_a_part_that_no_node_served(mock: Mock) -> None:
@@ -453,14 +467,14 @@ def test_a_write_under_a_new_name_does_not_lower_the_done_of_a_retry() -> None:
     ids = WriteIds()
     ids.hear(1_800_000_000_000, float("inf"))
     write = Write(ids, "k", plain=False, retry=True)
-    first = write.begin("first", 1, LONG)
+    first = begin(write, "first")
     ids.knows_time = False
     ids.hear(1_700_000_000_000, float("inf"))
     Write(ids, "k", plain=False, retry=True).begin("other", 1, LONG)
-    assert write.begin("retry", 1, LONG)["done"] == first["done"]
+    assert begin(write, "retry")["done"] == first["done"]
     write.refused("first")
     write.refused("retry")
-    assert write.begin("new id", 1, LONG)["done"] < first["done"]
+    assert begin(write, "new id")["done"] < first["done"]
 
 
 def test_a_token_file_is_read_again(mock: Mock, tmp_path: Path) -> None:
