@@ -569,14 +569,17 @@ public final class SimCluster implements SimWire.WireSpy {
         } else if (call.path().startsWith("/internal/purge")) {
             for (String line : call.body().toString().lines().toList()) {
                 JsonObject tombstone = new JsonObject(line);
-                if (tombstone.getString("key").startsWith(Registers.PREFIX)) {
-                    coverage.count("purge of a register asked");
+                String key = tombstone.getString("key");
+                boolean removes = call.path().equals("/internal/purge");
+                if (!key.startsWith(Registers.PREFIX)) {
+                    recordPurge(key, tombstone.getLong("millis"), removes);
                     continue;
                 }
-                recordPurge(
-                        tombstone.getString("key"),
-                        tombstone.getLong("millis"),
-                        call.path().equals("/internal/purge"));
+                coverage.count("purge of a register asked");
+                // A reserved key that has had a plain write without a TTL leaves as an ordinary tombstone.
+                if (removes) {
+                    reservedPurgeListeners.forEach(listener -> listener.accept(key));
+                }
             }
         }
     }
