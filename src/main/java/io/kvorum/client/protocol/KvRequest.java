@@ -78,7 +78,7 @@ public record KvRequest(Operation operation, String key, Value value, RequestOpt
     public static KvRequest rateLimit(String key, long rate, Duration per, KvRateLimitOptions limit) {
         RequestOptions options = RequestOptions.NONE
                 .with(RequestFields.RATE, rate)
-                .withText(RequestFields.PER, Objects.requireNonNull(per, "per"))
+                .withText(RequestFields.PER, Objects.requireNonNull(per, RequestFields.PER.name()))
                 .with(RequestFields.BURST, limit.burst())
                 .with(RequestFields.COST, limit.cost())
                 .withText(RequestFields.W, limit.w());
