@@ -3392,6 +3392,8 @@ var QueueTerms = class {
 };
 
 // src/acquisition.js
+var NotDetachedError = class extends Error {
+};
 var POLL_BACKOFF = { initial: 10, max: 250 };
 var Acquisition = class {
   /**
@@ -3407,6 +3409,11 @@ var Acquisition = class {
    * @type {unknown}
    */
   #lastError;
+  /**
+   * Apart from the lease's ETag, which would let a release delete the detached lock.
+   * @type {string | undefined}
+   */
+  #detachedEtag;
   /**
    * @param {import('./dispatcher.js').Dispatcher} dispatcher
    * @param {Waiter} waiter
@@ -3465,13 +3472,18 @@ var Acquisition = class {
   }
   /** @returns {Promise<Answer>} */
   async #read() {
-    const { name, lease, signal } = this.#waiter;
+    const { name, lease, signal, detachedId } = this.#waiter;
     const found = await lease.read({ signal });
-    if (!found) return "free";
-    if (lease.owns(found)) {
+    if (found && lease.owns(found)) {
       lease.etag = found.etag;
       return "ours";
     }
+    if (detachedId) {
+      if (found?.value?.id !== detachedId) throw new NotDetachedError();
+      this.#detachedEtag = found?.etag;
+      return "ours";
+    }
+    if (!found) return "free";
     this.#lastError = heldError(name, found);
     return "held";
   }
@@ -3494,7 +3506,8 @@ var Acquisition = class {
    */
   async #write(step) {
     const { name, lease } = this.#waiter;
-    const condition = step.if === "match" && { ifMatch: lease.etag, urgent: true };
+    const ifMatch = lease.etag ?? this.#detachedEtag;
+    const condition = step.if === "match" && { ifMatch, urgent: true };
     if (await lease.acquire({ ttl: step.ttl, ...condition })) return "granted";
     this.#lastError = new LockHeldError(`The lock "${name}" was just acquired by another client`);
     return "refused";
@@ -3506,6 +3519,15 @@ function heldError(name, { key, value }) {
   return new LockHeldError(`The lock "${name}" ${state}${suffix}`);
 }
 
+// src/hash.js
+async function sha256Hex(name, text) {
+  checkType(name, text, "string");
+  if (!crypto.subtle)
+    throw new TypeError(`${name} needs crypto.subtle. In a browser, serve the page over HTTPS`);
+  const bytes = Uint8Array.from(toUtf8(text));
+  return toHex(new Uint8Array(await crypto.subtle.digest("SHA-256", bytes)));
+}
+
 // src/lease.js
 var CHECK_INTERVAL = 500;
 var RELEASE_RETRY_DELAY = 1e3;
@@ -3513,6 +3535,8 @@ var MAX_RETRY_DELAY = 500;
 var MIN_LEASE = 1e3;
 var MAX_RENEWAL_TIMEOUT = 2e3;
 var MAX_RELEASE_ATTEMPTS = 3;
+var MAX_DETACH_ATTEMPTS = 3;
+var hashSecret = (secret) => sha256Hex("A lock's secret", secret);
 var Lease = class {
   fencingToken = 0n;
   /** Until when the key stays, even after a release. */
@@ -3535,6 +3559,11 @@ var Lease = class {
   #holder;
   /** Whether a write of this contender was or may have been applied. */
   #mayBeWritten = false;
+  /**
+   * The id of the value with which this contender detaches its lock, once it does.
+   * @type {string | undefined}
+   */
+  #detachedId;
   #expiry = 0;
   #leaps = new LeapDetector();
   /** Where now() stops in sleep, only a renewal can tell whether the key has expired meanwhile. */
@@ -3570,6 +3599,7 @@ var Lease = class {
    * @param {Entry} entry
    */
   owns({ value }) {
+    if (this.#detachedId && value?.id === this.#detachedId) return true;
     const fields = Object.entries({ ...this.#subject.fields, id: this.id });
     return fields.every(([name, expected]) => value?.[name] === expected);
   }
@@ -3689,6 +3719,26 @@ var Lease = class {
     this.etag = found.etag;
     return void 0;
   }
+  /**
+   * Leaves a value whose id is the hash of a new secret, and returns that unless the key was lost.
+   * The value counts as this contender's, so a retry writes it again, and release() undoes it.
+   * @param {number} ttl
+   */
+  async detach(ttl) {
+    const secret = randomHex() + randomHex();
+    const state = { renewed: true, id: await hashSecret(secret), detached: true };
+    const write = (ifMatch) => this.#put(state, { ifMatch, ttl: Math.max(ttl, this.keptUntil - now()) });
+    this.#detachedId = state.id;
+    for (let attempt = 1; ; attempt++) {
+      this.wasTaken = false;
+      try {
+        const isWritten = await this.#replace(write, { urgent: true });
+        return isWritten && !this.wasTaken ? secret : void 0;
+      } catch (error) {
+        if (!isTransient(error) || attempt === MAX_DETACH_ATTEMPTS) throw error;
+      }
+    }
+  }
   /** Logs a failure. In an outage, the attempts go on in the background. */
   async release() {
     const error = await this.#freeUntil(now() + Math.max(this.ttl, this.atLeast));
@@ -3714,7 +3764,7 @@ var Lease = class {
    */
   async #freeUntil(until, { ref = true } = {}) {
     try {
-      await this.#free({ urgent: true, ref });
+      await this.#replace((ifMatch) => this.#releasing(ifMatch), { urgent: true, ref });
       return void 0;
     } catch (error) {
       if (isTransient(error) && now() < until) this.#freeLater(until);
@@ -3731,17 +3781,21 @@ var Lease = class {
       () => this.#freeUntil(until, { ref: false })
     );
   }
-  /** @param {DispatchOptions} options */
-  async #free(options) {
+  /**
+   * Makes this contender's last write, if the key is its own. Returns whether it did.
+   * @param {(ifMatch: string) => Operation} write
+   * @param {DispatchOptions} options
+   */
+  async #replace(write, options) {
     for (let attempt = 0; attempt < MAX_RELEASE_ATTEMPTS; attempt++) {
-      if (this.etag && await wasApplied(this.#execute(this.#releasing(this.etag), options)))
-        return;
+      if (this.etag && await wasApplied(this.#execute(write(this.etag), options))) return true;
       this.wasTaken = true;
       const found = await this.read(options);
-      if (!found || !this.owns(found)) return;
+      if (!found || !this.owns(found)) return false;
       this.wasTaken = !this.#wasRenewed(found);
       this.etag = found.etag;
     }
+    return false;
   }
   /** @param {string} ifMatch */
   #releasing(ifMatch) {
@@ -3750,7 +3804,7 @@ var Lease = class {
     return this.#put({ renewed: true, released: true }, { ifMatch, ttl });
   }
   /**
-   * @param {{ renewed: boolean, released?: boolean }} state
+   * @param {{ renewed: boolean, released?: boolean, id?: string, detached?: boolean }} state
    * @param {import('./operations.js').WriteOptions} options
    */
   #put(state, options) {
@@ -3777,6 +3831,7 @@ function describeProcess() {
 }
 
 // src/lock.js
+var MAX_DETACHED_DAYS = 365;
 var FencedLock = class {
   #dispatcher;
   #lease;
@@ -3837,9 +3892,11 @@ var FencedLock = class {
   async close() {
     if (this.#release) return this.#release;
     await this.#releaseOnce();
+    if (this.#loss.signal.aborted || this.#lease.wasTaken) throw this.#lossError();
+  }
+  #lossError() {
     const { aborted, reason } = this.#loss.signal;
-    if (!aborted && !this.#lease.wasTaken) return;
-    throw new LockLostError(
+    return new LockLostError(
       `The lock "${this.name}" was lost before its release, so another holder may have run meanwhile. ` + (aborted ? reason.message : "Its key was deleted or replaced")
     );
   }
@@ -3850,6 +3907,28 @@ var FencedLock = class {
   closeNow() {
     this.#lease.keptUntil = 0;
     return this.#releaseOnce();
+  }
+  /**
+   * Stops holding the lock, but keeps others out. Returns a secret with which any process can call
+   * attachLock() once. After a KvorumError, such as LockLostError, the lock is released instead.
+   * Either way, close() then does nothing.
+   * @param {number} ttl how long the lock waits to be attached; at least the rest of atLeast
+   */
+  async detach(ttl) {
+    if (checkDuration("ttl", ttl) > MAX_DETACHED_DAYS * 864e5)
+      throw new RangeError(`ttl must be at most ${MAX_DETACHED_DAYS} days, got ${ttl} ms`);
+    if (this.#release) throw new Error(`The lock "${this.name}" was already closed or detached`);
+    const secret = this.#detachLease(ttl);
+    this.#release = this.#dispatcher.track(() => secret.catch(() => this.#lease.release())).then(this.#onEnded);
+    return secret;
+  }
+  /** @param {number} ttl */
+  async #detachLease(ttl) {
+    const wasHeld = this.isHeld();
+    this.#stopHolding();
+    const secret = wasHeld && await this.#lease.detach(ttl);
+    if (!secret) throw this.#lossError();
+    return secret;
   }
   [Symbol.asyncDispose]() {
     return this.close();
@@ -3944,9 +4023,25 @@ var Locks = class {
   }
   /**
    * @param {string} name
+   * @param {string} secret
    * @param {LockOptions} options
    */
-  acquire(name, options, { readFirst = false } = {}) {
+  async attach(name, secret, options) {
+    try {
+      const detachedId = await hashSecret(secret);
+      const maxWait = options.maxWait ?? DEFAULT_MAX_WAIT;
+      return await this.acquire(name, { ...options, maxWait }, { readFirst: true, detachedId });
+    } catch (error) {
+      if (error instanceof NotDetachedError || error instanceof LockHeldError) return void 0;
+      throw error;
+    }
+  }
+  /**
+   * @param {string} name
+   * @param {LockOptions} options
+   * @param {{ readFirst?: boolean, detachedId?: string }} [approach]
+   */
+  acquire(name, options, { readFirst = false, detachedId } = {}) {
     const dispatcher = this.#dispatcher;
     const maxWait = options.maxWait ?? (options.atLeast ? 0 : DEFAULT_MAX_WAIT);
     const deadline = now() + checkDuration("maxWait", maxWait, { min: 0 });
@@ -3955,7 +4050,9 @@ var Locks = class {
     const lease = new Lease(dispatcher, subject, options);
     return withAnySignal(
       [options.signal, dispatcher.closing],
-      (signal) => dispatcher.track(() => this.#acquireInTurn({ name, lease, deadline, signal, readFirst }))
+      (signal) => dispatcher.track(
+        () => this.#acquireInTurn({ name, lease, deadline, signal, readFirst, detachedId })
+      )
     );
   }
   /** @param {import('./acquisition.js').Waiter} waiter */
@@ -3964,8 +4061,12 @@ var Locks = class {
     const turn = this.#callers.join(name);
     const acquisition = new Acquisition(this.#dispatcher, waiter);
     try {
-      const heldHere = !await wait(turn.ready, deadline - now(), { signal });
-      await this.#run(acquisition, { name, heldHere });
+      if (waiter.detachedId) {
+        await acquisition.run(now(), () => ({ connections: "none", heldHere: false }));
+      } else {
+        const heldHere = !await wait(turn.ready, deadline - now(), { signal });
+        await this.#run(acquisition, { name, heldHere });
+      }
       signal.throwIfAborted();
       return new FencedLock(this.#dispatcher, name, lease, turn.leave);
     } catch (error) {
@@ -4618,15 +4719,6 @@ function copy(value) {
 }
 
 // src/envelope.js
-async function hashFingerprint(fingerprint) {
-  checkType("fingerprint", fingerprint, "string");
-  if (!crypto.subtle)
-    throw new TypeError(
-      "A fingerprint needs crypto.subtle. In a browser, serve the page over HTTPS"
-    );
-  const bytes = Uint8Array.from(toUtf8(fingerprint));
-  return toHex(new Uint8Array(await crypto.subtle.digest("SHA-256", bytes)));
-}
 function encodeDone({ id, fingerprint }, result) {
   const head = JSON.stringify({ once: "done", id, fingerprint });
   if (result === void 0) return head;
@@ -4921,7 +5013,7 @@ var Once = class {
    */
   async call(key, work, options) {
     const dispatcher = this.#dispatcher;
-    const fingerprint = options.fingerprint == null ? void 0 : await hashFingerprint(options.fingerprint);
+    const fingerprint = options.fingerprint == null ? void 0 : await sha256Hex("A fingerprint", options.fingerprint);
     const runner = new Runner(dispatcher, key, { ...options, fingerprint });
     const maxWait = options.maxWait ?? runner.lease.ttl + TAKEOVER_TIME;
     const deadline = now() + checkDuration("maxWait", maxWait, { min: 0 });
@@ -5776,6 +5868,16 @@ var Kvorum = class {
       if (error instanceof LockHeldError) return void 0;
       throw error;
     }
+  }
+  /**
+   * Becomes the holder of a lock that detach() has left, with a higher fencing token. Returns
+   * undefined if the secret is wrong, was used or has expired.
+   * @param {string} name
+   * @param {string} secret
+   * @param {LockOptions} [options] `maxWait` limits only the wait through an outage
+   */
+  async attachLock(name, secret, options = {}) {
+    return this.#locks.attach(name, secret, checkOptions(options, LOCK_OPTIONS));
   }
   /**
    * Runs the work under a lock, and releases the lock afterwards. Throws the work's error, or else

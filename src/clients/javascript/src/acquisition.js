@@ -12,7 +12,11 @@ import { backoff, now, sleep, wait } from './time.js';
  * @property {number} deadline
  * @property {AbortSignal} signal
  * @property {boolean} readFirst
+ * @property {string} [detachedId] that of the only value to replace. The key is then never created
  */
+
+/** Ends an acquisition, because its secret is wrong, used or expired. Applications never see it. */
+export class NotDetachedError extends Error {}
 
 export const POLL_BACKOFF = { initial: 10, max: 250 };
 
@@ -31,6 +35,11 @@ export class Acquisition {
    * @type {unknown}
    */
   #lastError;
+  /**
+   * Apart from the lease's ETag, which would let a release delete the detached lock.
+   * @type {string | undefined}
+   */
+  #detachedEtag;
 
   /**
    * @param {import('./dispatcher.js').Dispatcher} dispatcher
@@ -96,13 +105,18 @@ export class Acquisition {
 
   /** @returns {Promise<Answer>} */
   async #read() {
-    const { name, lease, signal } = this.#waiter;
+    const { name, lease, signal, detachedId } = this.#waiter;
     const found = await lease.read({ signal });
-    if (!found) return 'free';
-    if (lease.owns(found)) {
+    if (found && lease.owns(found)) {
       lease.etag = found.etag;
       return 'ours';
     }
+    if (detachedId) {
+      if (found?.value?.id !== detachedId) throw new NotDetachedError();
+      this.#detachedEtag = found?.etag;
+      return 'ours';
+    }
+    if (!found) return 'free';
     this.#lastError = heldError(name, found);
     return 'held';
   }
@@ -127,8 +141,9 @@ export class Acquisition {
    */
   async #write(step) {
     const { name, lease } = this.#waiter;
+    const ifMatch = lease.etag ?? this.#detachedEtag;
     // Behind a burst of the application's calls, a reservation could expire.
-    const condition = step.if === 'match' && { ifMatch: lease.etag, urgent: true };
+    const condition = step.if === 'match' && { ifMatch, urgent: true };
     if (await lease.acquire({ ttl: step.ttl, ...condition })) return 'granted';
     this.#lastError = new LockHeldError(`The lock "${name}" was just acquired by another client`);
     return 'refused';

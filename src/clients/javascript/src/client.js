@@ -341,6 +341,17 @@ export class Kvorum {
   }
 
   /**
+   * Becomes the holder of a lock that detach() has left, with a higher fencing token. Returns
+   * undefined if the secret is wrong, was used or has expired.
+   * @param {string} name
+   * @param {string} secret
+   * @param {LockOptions} [options] `maxWait` limits only the wait through an outage
+   */
+  async attachLock(name, secret, options = {}) {
+    return this.#locks.attach(name, secret, checkOptions(options, LOCK_OPTIONS));
+  }
+
+  /**
    * Runs the work under a lock, and releases the lock afterwards. Throws the work's error, or else
    * LockLostError if the lock was lost meanwhile.
    * @template T

@@ -1,22 +1,10 @@
 // The value of an idempotency key, which all clients share. See develop/idempotency.md in the manual.
 
-import { checkType } from './arguments.js';
-import { fromBase64, toHex, toUtf8 } from './bytes.js';
+import { fromBase64 } from './bytes.js';
 import { encodeValue } from './entry.js';
 import { FingerprintMismatchError, RejectedError, ResultNotStoredError } from './errors.js';
 
 /** @import { Entry } from './entry.js' */
-
-/** @param {string} fingerprint */
-export async function hashFingerprint(fingerprint) {
-  checkType('fingerprint', fingerprint, 'string');
-  if (!crypto.subtle)
-    throw new TypeError(
-      'A fingerprint needs crypto.subtle. In a browser, serve the page over HTTPS',
-    );
-  const bytes = Uint8Array.from(toUtf8(fingerprint));
-  return toHex(new Uint8Array(await crypto.subtle.digest('SHA-256', bytes)));
-}
 
 /**
  * Returns the JSON of a done entry.

@@ -1,6 +1,9 @@
+import { checkDuration } from './arguments.js';
 import { LockLostError } from './errors.js';
 import { CHECK_INTERVAL } from './lease.js';
 import { now, onAbort, startTimer } from './time.js';
+
+const MAX_DETACHED_DAYS = 365;
 
 /** An acquired lock, whose lease is renewed until it is closed or lost. */
 export class FencedLock {
@@ -67,9 +70,12 @@ export class FencedLock {
   async close() {
     if (this.#release) return this.#release;
     await this.#releaseOnce();
+    if (this.#loss.signal.aborted || this.#lease.wasTaken) throw this.#lossError();
+  }
+
+  #lossError() {
     const { aborted, reason } = this.#loss.signal;
-    if (!aborted && !this.#lease.wasTaken) return;
-    throw new LockLostError(
+    return new LockLostError(
       `The lock "${this.name}" was lost before its release, so another holder may have run meanwhile. ` +
         (aborted ? reason.message : 'Its key was deleted or replaced'),
     );
@@ -82,6 +88,33 @@ export class FencedLock {
   closeNow() {
     this.#lease.keptUntil = 0;
     return this.#releaseOnce();
+  }
+
+  /**
+   * Stops holding the lock, but keeps others out. Returns a secret with which any process can call
+   * attachLock() once. After a KvorumError, such as LockLostError, the lock is released instead.
+   * Either way, close() then does nothing.
+   * @param {number} ttl how long the lock waits to be attached; at least the rest of atLeast
+   */
+  async detach(ttl) {
+    if (checkDuration('ttl', ttl) > MAX_DETACHED_DAYS * 86_400_000)
+      throw new RangeError(`ttl must be at most ${MAX_DETACHED_DAYS} days, got ${ttl} ms`);
+    if (this.#release) throw new Error(`The lock "${this.name}" was already closed or detached`);
+    const secret = this.#detachLease(ttl);
+    this.#release = this.#dispatcher
+      .track(() => secret.catch(() => this.#lease.release()))
+      .then(this.#onEnded);
+    return secret;
+  }
+
+  /** @param {number} ttl */
+  async #detachLease(ttl) {
+    const wasHeld = this.isHeld();
+    // The lease ends first, because the write may shorten the key's life without an answer.
+    this.#stopHolding();
+    const secret = wasHeld && (await this.#lease.detach(ttl));
+    if (!secret) throw this.#lossError();
+    return secret;
   }
 
   [Symbol.asyncDispose]() {

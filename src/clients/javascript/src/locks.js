@@ -1,6 +1,7 @@
-import { Acquisition } from './acquisition.js';
+import { Acquisition, NotDetachedError } from './acquisition.js';
 import { checkDuration, checkType } from './arguments.js';
-import { Lease } from './lease.js';
+import { LockHeldError } from './errors.js';
+import { hashSecret, Lease } from './lease.js';
 import { FencedLock } from './lock.js';
 import { KeyedMutex } from './mutex.js';
 import { now, wait, withAnySignal } from './time.js';
@@ -44,9 +45,26 @@ export class Locks {
 
   /**
    * @param {string} name
+   * @param {string} secret
    * @param {LockOptions} options
    */
-  acquire(name, options, { readFirst = false } = {}) {
+  async attach(name, secret, options) {
+    try {
+      const detachedId = await hashSecret(secret);
+      const maxWait = options.maxWait ?? DEFAULT_MAX_WAIT;
+      return await this.acquire(name, { ...options, maxWait }, { readFirst: true, detachedId });
+    } catch (error) {
+      if (error instanceof NotDetachedError || error instanceof LockHeldError) return undefined;
+      throw error;
+    }
+  }
+
+  /**
+   * @param {string} name
+   * @param {LockOptions} options
+   * @param {{ readFirst?: boolean, detachedId?: string }} [approach]
+   */
+  acquire(name, options, { readFirst = false, detachedId } = {}) {
     const dispatcher = this.#dispatcher;
     // With atLeast, a caller that waited would run the job a second time.
     const maxWait = options.maxWait ?? (options.atLeast ? 0 : DEFAULT_MAX_WAIT);
@@ -55,7 +73,9 @@ export class Locks {
     const subject = { key: `lock:${name}`, label: `lock ${JSON.stringify(name)}` };
     const lease = new Lease(dispatcher, subject, options);
     return withAnySignal([options.signal, dispatcher.closing], (signal) =>
-      dispatcher.track(() => this.#acquireInTurn({ name, lease, deadline, signal, readFirst })),
+      dispatcher.track(() =>
+        this.#acquireInTurn({ name, lease, deadline, signal, readFirst, detachedId }),
+      ),
     );
   }
 
@@ -65,9 +85,14 @@ export class Locks {
     const turn = this.#callers.join(name);
     const acquisition = new Acquisition(this.#dispatcher, waiter);
     try {
-      // A caller whose time is up asks out of turn, because the lock may be free.
-      const heldHere = !(await wait(turn.ready, deadline - now(), { signal }));
-      await this.#run(acquisition, { name, heldHere });
+      if (waiter.detachedId) {
+        // The other waiters wait for this very caller, so it passes them, here and at the node.
+        await acquisition.run(now(), () => ({ connections: 'none', heldHere: false }));
+      } else {
+        // A caller whose time is up asks out of turn, because the lock may be free.
+        const heldHere = !(await wait(turn.ready, deadline - now(), { signal }));
+        await this.#run(acquisition, { name, heldHere });
+      }
       signal.throwIfAborted();
       return new FencedLock(this.#dispatcher, name, lease, turn.leave);
     } catch (error) {

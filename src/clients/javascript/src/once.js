@@ -1,8 +1,9 @@
 import { POLL_BACKOFF } from './acquisition.js';
 import { checkDuration } from './arguments.js';
 import { Entry } from './entry.js';
-import { decodeResult, hashFingerprint } from './envelope.js';
+import { decodeResult } from './envelope.js';
 import { InProgressError, isDeniedLogin, isTransient } from './errors.js';
+import { sha256Hex } from './hash.js';
 import { parse } from './json.js';
 import { Operation } from './operations.js';
 import { blindTimeout, mayWriteFirst } from './plan.js';
@@ -83,7 +84,9 @@ export class Once {
   async call(key, work, options) {
     const dispatcher = this.#dispatcher;
     const fingerprint =
-      options.fingerprint == null ? undefined : await hashFingerprint(options.fingerprint);
+      options.fingerprint == null
+        ? undefined
+        : await sha256Hex('A fingerprint', options.fingerprint);
     const runner = new Runner(dispatcher, key, { ...options, fingerprint });
     const maxWait = options.maxWait ?? runner.lease.ttl + TAKEOVER_TIME;
     const deadline = now() + checkDuration('maxWait', maxWait, { min: 0 });

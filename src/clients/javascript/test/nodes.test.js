@@ -150,6 +150,17 @@ test('a lock excludes others, renews itself and tells of its loss', async (t) =>
   assert(!second.signal.aborted);
 });
 
+test('a detached lock is attached ahead of its waiters', async (t) => {
+  const [kv, key] = [connect(t), newKey()];
+  const former = await kv.lock(key);
+  const secret = await former.detach(600_000);
+  const waiter = kv.lock(key, { maxWait: LONG });
+  const [lock, ...others] = (await Promise.all([1, 2, 3, 4].map(() => kv.attachLock(key, secret)))).filter(Boolean);
+  assert(lock && others.length === 0);
+  await lock.close();
+  assert(former.token < lock.token && lock.token < (await waiter).token);
+});
+
 test('a block fails if its lock was deleted before any renewal could notice', async (t) => {
   const kv = connect(t);
   for (const atLeast of [0, 60_000]) {

@@ -1,3 +1,16 @@
+/** @import { Answer, Circumstances, Step } from './plan.js' */
+/**
+ * @typedef {object} Waiter
+ * @property {string} name the lock's
+ * @property {import('./lease.js').Lease} lease
+ * @property {number} deadline
+ * @property {AbortSignal} signal
+ * @property {boolean} readFirst
+ * @property {string} [detachedId] that of the only value to replace. The key is then never created
+ */
+/** Ends an acquisition, because its secret is wrong, used or expired. Applications never see it. */
+export class NotDetachedError extends Error {
+}
 export namespace POLL_BACKOFF {
     let initial: number;
     let max: number;
@@ -31,6 +44,10 @@ export type Waiter = {
     deadline: number;
     signal: AbortSignal;
     readFirst: boolean;
+    /**
+     * that of the only value to replace. The key is then never created
+     */
+    detachedId?: string | undefined;
 };
 import type { Answer } from './plan.js';
 import type { Circumstances } from './plan.js';

@@ -156,6 +156,14 @@ export class Kvorum {
      */
     tryLock(name: string, options?: LockOptions): Promise<FencedLock | undefined>;
     /**
+     * Becomes the holder of a lock that detach() has left, with a higher fencing token. Returns
+     * undefined if the secret is wrong, was used or has expired.
+     * @param {string} name
+     * @param {string} secret
+     * @param {LockOptions} [options] `maxWait` limits only the wait through an outage
+     */
+    attachLock(name: string, secret: string, options?: LockOptions): Promise<FencedLock | undefined>;
+    /**
      * Runs the work under a lock, and releases the lock afterwards. Throws the work's error, or else
      * LockLostError if the lock was lost meanwhile.
      * @template T

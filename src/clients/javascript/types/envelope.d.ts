@@ -1,6 +1,4 @@
 /** @import { Entry } from './entry.js' */
-/** @param {string} fingerprint */
-export function hashFingerprint(fingerprint: string): Promise<string>;
 /**
  * Returns the JSON of a done entry.
  * @param {{ id: string, fingerprint?: string }} runner

@@ -16,6 +16,7 @@
  */
 /** Timers stand still while the machine sleeps, so the clocks are read at least this often. */
 export const CHECK_INTERVAL: 500;
+export function hashSecret(secret: string): Promise<string>;
 /** One contender's requests to acquire, renew and release a lease. */
 export class Lease {
     /**
@@ -73,6 +74,12 @@ export class Lease {
      * @returns {Promise<string | undefined>} why the key is lost, if it is
      */
     renewIfDue(): Promise<string | undefined>;
+    /**
+     * Leaves a value whose id is the hash of a new secret, and returns that unless the key was lost.
+     * The value counts as this contender's, so a retry writes it again, and release() undoes it.
+     * @param {number} ttl
+     */
+    detach(ttl: number): Promise<string | undefined>;
     /** Logs a failure. In an outage, the attempts go on in the background. */
     release(): Promise<void>;
     /**

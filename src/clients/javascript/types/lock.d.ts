@@ -29,6 +29,13 @@ export class FencedLock {
      * throws no LockLostError, which would hide the job's error.
      */
     closeNow(): Promise<void>;
+    /**
+     * Stops holding the lock, but keeps others out. Returns a secret with which any process can call
+     * attachLock() once. After a KvorumError, such as LockLostError, the lock is released instead.
+     * Either way, close() then does nothing.
+     * @param {number} ttl how long the lock waits to be attached; at least the rest of atLeast
+     */
+    detach(ttl: number): Promise<string>;
     [Symbol.asyncDispose](): Promise<void>;
     #private;
 }

@@ -14,10 +14,18 @@ export class Locks {
     constructor(dispatcher: import("./dispatcher.js").Dispatcher);
     /**
      * @param {string} name
+     * @param {string} secret
      * @param {LockOptions} options
      */
-    acquire(name: string, options: LockOptions, { readFirst }?: {
-        readFirst?: boolean | undefined;
+    attach(name: string, secret: string, options: LockOptions): Promise<FencedLock | undefined>;
+    /**
+     * @param {string} name
+     * @param {LockOptions} options
+     * @param {{ readFirst?: boolean, detachedId?: string }} [approach]
+     */
+    acquire(name: string, options: LockOptions, { readFirst, detachedId }?: {
+        readFirst?: boolean;
+        detachedId?: string;
     }): Promise<FencedLock>;
     #private;
 }

@@ -36,7 +36,8 @@ _RECHECK_PAUSES = (0.05, 0.2, 0.75)
 class Acquisition:
     """One attempt to begin a lease. After any exception of run(), abandon() must follow.
 
-    `read` returns None for a free key, or this contender's own entry. For another's, it raises.
+    `read` returns None for a free key, or an entry to confirm: this contender's own, or a detached
+    lock whose secret it has. For any other, it raises.
     """
 
     def __init__(
@@ -74,6 +75,8 @@ class Acquisition:
         self._is_in_doubt = False
         # Whether that was a blind one, and no read has succeeded since.
         self._is_in_outage = False
+        # The ETag that the last read has found. Only key.etag allows a release to delete the key.
+        self._found_etag: str | None = None
         # The queued insert that is under way, unless an earlier write is in doubt as well.
         self._open_insert: Request | None = None
 
@@ -189,7 +192,8 @@ class Acquisition:
     async def _send(self, step: Step, since: float, timeout: float) -> Answer:
         self._follows_insert = step.do == "insert"
         answer = await (self._look() if step.do == "read" else self._write(step, since, timeout))
-        if self._place and self._key.etag and self._session.is_closed:
+        is_lock = not self.lease.survives_lapse
+        if is_lock and answer in ("ours", "granted") and self._session.is_closed:
             # close() waits for this step, but not for the work under a lock.
             await self._key.free(self._session)
             self._session.check_open()
@@ -202,13 +206,15 @@ class Acquisition:
             answer = "ours" if found else "free"
         except (LockHeldError, InProgressError) as error:
             found, answer, self._error = None, "held", error
-        self._key.etag = found.etag if found else None
+        self._found_etag = found.etag if found else None
+        self._key.etag = self._found_etag if found and self._key.is_own(found) else None
         self._is_in_outage = False
         return answer
 
     async def _write(self, step: Step, since: float, timeout: float) -> Answer:
         key, sent_at = self._key, now()
-        put = key.put(key.value(renewed=False), step.ttl, key.etag if step.replaces else None)
+        etag = (key.etag or self._found_etag) if step.replaces else None
+        put = key.put(key.value(renewed=False), step.ttl, etag)
         key.may_be_own = True
         try:
             if step.wait:

@@ -14,7 +14,8 @@ from ._bulk import Listing, run_batch
 from ._deadline import DEFAULT_TIMEOUT
 from ._errors import ConditionFailedError, LockHeldError
 from ._io.event_loop import AsyncioRuntime
-from ._lock import AsyncFencedLock, create_acquisition
+from ._leased_key import hash_secret
+from ._lock import AsyncFencedLock, NotDetachedError, create_acquisition
 from ._mirror import Mirror, MirrorOptions, MirrorState, MirrorStatus
 from ._once import DEFAULT_TTL, Once
 from ._opening import Opening, OpeningWatch
@@ -492,6 +493,36 @@ class AsyncKvorum:
                 reads_first=True,
             )
         except LockHeldError:
+            return None
+
+    async def attach_lock(
+        self,
+        name: str,
+        secret: str,
+        *,
+        max_wait: Duration = 10,
+        lease: Duration = 20,
+        margin: Duration = 10,
+        at_least: Duration = 0,
+        holder: str | None = None,
+    ) -> AsyncFencedLock | None:
+        """Becomes the holder of a lock that detach() has left, with a higher fencing token.
+
+        Returns None if the secret is wrong, was used or has expired. The arguments are those of
+        lock(), but `max_wait` limits only the wait through an outage.
+        """
+        try:
+            return await self._acquire(
+                name,
+                max_wait=max_wait,
+                lease=lease,
+                margin=margin,
+                at_least=at_least,
+                holder=holder,
+                reads_first=True,
+                detached_id=hash_secret(secret),
+            )
+        except (NotDetachedError, LockHeldError):
             return None
 
     async def once(

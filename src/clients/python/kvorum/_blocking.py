@@ -13,7 +13,8 @@ from typing_extensions import Self
 from ._bulk import Listing, run_batch
 from ._deadline import DEFAULT_TIMEOUT
 from ._errors import ConditionFailedError, LockHeldError, cannot_await_error
-from ._lock import FencedLock, create_acquisition
+from ._leased_key import hash_secret
+from ._lock import FencedLock, NotDetachedError, create_acquisition
 from ._mirror import Mirror, MirrorOptions, MirrorState, MirrorStatus
 from ._once import DEFAULT_TTL, Once
 from ._operations import UNSET, Operation, Outcome, Quorum, Unset
@@ -498,6 +499,37 @@ class Kvorum:
                 is_scoped=is_called_by_with_statement(),
             )
         except LockHeldError:
+            return None
+
+    def attach_lock(
+        self,
+        name: str,
+        secret: str,
+        *,
+        max_wait: Duration = 10,
+        lease: Duration = 20,
+        margin: Duration = 10,
+        at_least: Duration = 0,
+        holder: str | None = None,
+    ) -> FencedLock | None:
+        """Becomes the holder of a lock that detach() has left, with a higher fencing token.
+
+        Returns None if the secret is wrong, was used or has expired. The arguments are those of
+        lock(), but `max_wait` limits only the wait through an outage.
+        """
+        try:
+            return self._acquire(
+                name,
+                max_wait=max_wait,
+                lease=lease,
+                margin=margin,
+                at_least=at_least,
+                holder=holder,
+                reads_first=True,
+                detached_id=hash_secret(secret),
+                is_scoped=is_called_by_with_statement(),
+            )
+        except (NotDetachedError, LockHeldError):
             return None
 
     def once(

@@ -6,10 +6,11 @@ A lease counts from when its write was sent, because no node can have begun to c
 import itertools
 import logging
 import math
+import secrets
 import weakref
 from collections.abc import Callable
 
-from ._errors import ConditionFailedError, KvorumError
+from ._errors import ConditionFailedError, KvorumError, LockLostError
 from ._leased_key import LeasedKey
 from ._operations import Operation
 from ._runtime import Condition
@@ -21,6 +22,7 @@ _logger = logging.getLogger("kvorum")
 
 # Timers stand still while the machine is suspended, so they must be short.
 _CHECK_INTERVAL = 0.5
+_TAKEN = "Its key was deleted, or has expired"
 
 
 class Lease:
@@ -39,7 +41,7 @@ class Lease:
         self._session = session
         self._on_lost = on_lost
         # Whether renewals go on after it has run out, because its work cannot be stopped.
-        self._survives_lapse = survives_lapse
+        self.survives_lapse = survives_lapse
         # A blocking client that is garbage-collected would end the renewals.
         self._client = client
 
@@ -116,8 +118,30 @@ class Lease:
             return None
         await session.admit(lambda: session.run_even_if_closed(self.key.free), is_urgent=True)
         if not self.loss and self.key.was_taken:
-            return "Its key was deleted, or has expired"
+            return _TAKEN
         return self.loss
+
+    async def detach(self, session: Session, ttl: float) -> str | None:
+        """Returns the secret, or None if the lease was released or detached before.
+
+        After any exception, abandon() must follow.
+        """
+        if next(self._releases) or self.is_closed:
+            return None
+        # The lease ends first, because the write may shorten the key's life without an answer.
+        self.close()
+        secret = secrets.token_hex(16)
+        if self.loss or not await session.admit(
+            lambda: self.key.detach(session, secret, ttl), is_urgent=True
+        ):
+            raise self.loss_error(self.loss or _TAKEN)
+        return secret
+
+    def loss_error(self, reason: str) -> LockLostError:
+        return LockLostError(
+            f"The {self.key.title} was lost before its release, so another holder may have run "
+            f"meanwhile. {reason}"
+        )
 
     async def abandon(self, session: Session, cause: BaseException) -> None:
         """Releases the key in the background, where no further interrupt can stop that."""
@@ -126,7 +150,7 @@ class Lease:
             await session.clean_up(lambda: self.key.free(session), cause)
 
     def _held_until(self) -> float:
-        return math.inf if self._survives_lapse else self._expires_at
+        return math.inf if self.survives_lapse else self._expires_at
 
     async def _keep_renewing(self) -> None:
         transport = self._session.transport

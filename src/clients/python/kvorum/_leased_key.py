@@ -4,10 +4,12 @@ Every value that a contender writes has its random id, so a read tells whether a
 outcome was applied. The key lives longer than the lease by a margin.
 """
 
+import hashlib
 import logging
 import os
 import socket
 import uuid
+from collections.abc import Callable
 
 from ._acquisition_plan import MAX_INSERT_TTL
 from ._errors import ConditionFailedError, Json, KvorumError, RejectedError
@@ -20,6 +22,7 @@ _logger = logging.getLogger("kvorum")
 
 # A renewal or a confirmation that was under way may have changed the ETag.
 _MAX_RELEASE_ATTEMPTS = 3
+_MAX_DETACH_ATTEMPTS = 3
 _RETRY_PAUSE = 1
 
 
@@ -62,27 +65,52 @@ class LeasedKey:
         self.was_taken = False
         # The end of the minimum hold.
         self.keep_until = 0.0
+        # The value with which this contender detaches its lock, once it does.
+        self._detached: Json | None = None
 
     def value(self, *, renewed: bool) -> Json:
         return {"holder": self._holder, **self._identity, "renewed": renewed}
 
     def is_own(self, entry: Entry) -> bool:
-        return document_of(entry).items() >= self._identity.items()
+        document = document_of(entry)
+        return document.items() >= self._identity.items() or document == self._detached
 
     def is_renewed(self, entry: Entry) -> bool:
         """Only a renewal proves an unbroken hold. A late acquisition may follow another's turn."""
-        return document_of(entry) == self.value(renewed=True)
+        return document_of(entry) in (self.value(renewed=True), self._detached)
 
     def put(self, value: Json, ttl: float, etag: str | None) -> Operation:
         """Replaces the value with this ETag, or without one creates the key."""
         return Operation.put(self.name, value, if_match=etag or UNSET, if_absent=not etag, ttl=ttl)
+
+    async def detach(self, session: Session, secret: str, ttl: float) -> bool:
+        """Leaves a value whose id is the secret's hash. Returns False if the key was lost before.
+
+        That value counts as this contender's, so a retry writes it again, and free() undoes it.
+        """
+
+        def write() -> Operation:
+            return self.put(value, max(ttl, self.keep_until - now()), self.etag)
+
+        value = self.value(renewed=True) | {"id": hash_secret(secret), "detached": True}
+        self._detached = value
+        for attempts_left in reversed(range(_MAX_DETACH_ATTEMPTS)):
+            self.was_taken = False
+            try:
+                is_written = await self._replace(session, write)
+                break
+            except KvorumError as error:
+                if isinstance(error, RejectedError) or not attempts_left:
+                    raise
+        self.may_be_own = self.was_taken or not is_written
+        return not self.may_be_own
 
     async def free(self, session: Session) -> None:
         """Removes this contender's value. Logs a failure, and goes on in the background."""
         if not self.may_be_own:
             return
         try:
-            await self._remove(session)
+            await self._replace(session, self._release)
         except KvorumError as error:
             self.may_be_own = False
             if not isinstance(error, RejectedError):
@@ -96,7 +124,7 @@ class LeasedKey:
         async def retry() -> None:
             while now() < until and not session.transport.is_stopped:
                 try:
-                    await self._remove(session)
+                    await self._replace(session, self._release)
                     return
                 except RejectedError:
                     return
@@ -106,29 +134,37 @@ class LeasedKey:
         until = now() + max(MAX_INSERT_TTL, self.lease + self.margin, self.at_least)
         session.runtime.spawn(retry, name="kvorum-cleanup")
 
-    async def _remove(self, session: Session) -> None:
+    async def _replace(self, session: Session, write: Callable[[], Operation]) -> bool:
+        """Makes this contender's last write, if the key is its own. Returns whether it did."""
         timeout = session.settings.timeout
         for _ in range(_MAX_RELEASE_ATTEMPTS):
             if self.etag:
                 try:
-                    await session.execute(self._release(), timeout, is_urgent=True)
+                    await session.execute(write(), timeout, is_urgent=True)
                     self.may_be_own = False
-                    return
+                    return True
                 except ConditionFailedError:
                     self.was_taken = True
             found = await session.execute(self.read, timeout, is_urgent=True)
             if not found or not self.is_own(found):
                 # Without an ETag, the acquisition's write may still be on its way.
                 self.may_be_own = not self.etag
-                return
+                return False
             self.was_taken &= not self.is_renewed(found)
             self.etag = found.etag
+        return False
 
     def _release(self) -> Operation:
         time_left = self.keep_until - now()
         if time_left < 0.001:
             return Operation.delete(self.name, if_match=self.etag)
         return self.put(self.value(renewed=True) | {"released": True}, time_left, self.etag)
+
+
+def hash_secret(secret: str) -> str:
+    if not isinstance(secret, str):
+        raise TypeError(f"The secret of a lock must be a str, got {type(secret).__name__}")
+    return hashlib.sha256(secret.encode(errors="replace")).hexdigest()
 
 
 def document_of(entry: Entry) -> Json:

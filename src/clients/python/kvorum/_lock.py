@@ -7,17 +7,22 @@ from concurrent.futures import Future
 from typing_extensions import Self
 
 from ._acquisition import Acquisition
-from ._errors import LockHeldError, LockLostError, UnavailableError
+from ._errors import LockHeldError, UnavailableError
 from ._lease import Lease
 from ._leased_key import LeasedKey, document_of
 from ._session import Session
 from ._sessions import Sessions
-from ._time import Duration
+from ._time import Duration, to_seconds
 from ._values import Entry
 from ._with_statement import is_called_by_with_statement
 
 _KEY_PREFIX = "lock:"
 _DEFAULT_MAX_WAIT = 10
+_MAX_DETACHED_DAYS = 365
+
+
+class NotDetachedError(Exception):
+    """Ends an acquisition, because its secret is wrong, used or expired."""
 
 
 def create_acquisition(
@@ -32,9 +37,16 @@ def create_acquisition(
     on_lost: Callable[[str], None],
     client: object = None,
     reads_first: bool = False,
+    detached_id: str | None = None,
 ) -> Acquisition:
+    """With a `detached_id`, it takes no other value's place, and never creates the key."""
+
     async def read() -> Entry | None:
         found = await session.execute(key.read, session.settings.timeout)
+        if detached_id:
+            if not found or document_of(found).get("id") not in (detached_id, key.id):
+                raise NotDetachedError
+            return found
         if not found or key.is_own(found):
             return found
         document = document_of(found)
@@ -61,7 +73,17 @@ def create_acquisition(
         # With at_least, a caller that waited would run the job a second time.
         max_wait = 0 if key.at_least else _DEFAULT_MAX_WAIT
     held = Lease(session, key, on_lost=on_lost, client=client)
-    return Acquisition(session, held, read, max_wait=max_wait, reads_first=reads_first, queues=True)
+    # The waiters in the queue of a detached lock wait for this very caller.
+    return Acquisition(
+        session, held, read, max_wait=max_wait, reads_first=reads_first, queues=not detached_id
+    )
+
+
+def _detached_seconds(ttl: Duration) -> float:
+    seconds = to_seconds("ttl", ttl)
+    if seconds > _MAX_DETACHED_DAYS * 86_400:
+        raise ValueError(f"ttl must be at most {_MAX_DETACHED_DAYS} days, got {ttl!r}")
+    return seconds
 
 
 class _BaseLock:
@@ -99,10 +121,12 @@ class _BaseLock:
     def _check_exit(self, loss: str | None, error_type: object) -> None:
         """The work's own exception comes first."""
         if loss and error_type is None:
-            raise LockLostError(
-                f"The lock {self.name!r} was lost before its release, so another holder may have "
-                f"run meanwhile. {loss}"
-            )
+            raise self._lease.loss_error(loss)
+
+    def _check_secret(self, secret: str | None) -> str:
+        if secret is None:
+            raise RuntimeError(f"The lock {self.name!r} was already closed or detached")
+        return secret
 
 
 class FencedLock(_BaseLock):
@@ -131,6 +155,20 @@ class FencedLock(_BaseLock):
         """Ends a failed job: ignores at_least, so that others can retry it, and also a loss."""
         self._lease.waive_minimum_hold()
         self.__exit__(Exception)
+
+    def detach(self, ttl: Duration) -> str:
+        """Stops holding the lock, but keeps others out for `ttl`, or for the rest of at_least.
+
+        Returns a secret with which any process can call attach_lock() once. After a KvorumError,
+        such as LockLostError, the lock is released instead. Either way, close() then does nothing.
+        """
+        seconds = _detached_seconds(ttl)
+        try:
+            secret = self._sessions.run(self._lease.detach, seconds)
+        except BaseException as error:
+            self._sessions.run(self._lease.abandon, error)
+            raise
+        return self._check_secret(secret)
 
     def __enter__(self) -> Self:
         entry = object()
@@ -179,6 +217,20 @@ class AsyncFencedLock(_BaseLock):
         """Ends a failed job: ignores at_least, so that others can retry it, and also a loss."""
         self._lease.waive_minimum_hold()
         await self.__aexit__(Exception)
+
+    async def detach(self, ttl: Duration) -> str:
+        """Stops holding the lock, but keeps others out for `ttl`, or for the rest of at_least.
+
+        Returns a secret with which any process can call attach_lock() once. After a KvorumError,
+        such as LockLostError, the lock is released instead. Either way, close() then does nothing.
+        """
+        seconds = _detached_seconds(ttl)
+        try:
+            secret = await self._lease.detach(self._session, seconds)
+        except BaseException as error:
+            await self._lease.abandon(self._session, error)
+            raise
+        return self._check_secret(secret)
 
     async def __aenter__(self) -> Self:
         try:

@@ -302,6 +302,18 @@ def count_queued(nodes: str) -> int:
     return sum(int(float(line[-1])) for line in lines if line[0].startswith("kvorum_inserts_wait"))
 
 
+def test_a_detached_lock_is_attached_ahead_of_its_waiters(kv: Kvorum, key: str) -> None:
+    with kv.lock(key) as former:
+        secret = former.detach(600)
+    with ThreadPoolExecutor(5) as threads:
+        waiter = threads.submit(kv.lock, key, max_wait=LONG)
+        (lock,) = filter(None, threads.map(kv.attach_lock, [key] * 4, [secret] * 4))
+        with lock:
+            assert not waiter.done()
+        with waiter.result() as last:
+            assert former.token < lock.token < last.token
+
+
 def test_clients_get_a_lock_in_order_of_arrival_but_not_one_that_was_cancelled(
     kv: Kvorum, nodes: str, key: str
 ) -> None:

@@ -76,6 +76,22 @@ public final class KvLock implements Lock, Unlockable {
     }
 
     /**
+     * Stops holding the lock, but keeps others out, so that any process can continue with {@link KvSharedData#attachLock}.
+     * Whatever the result, a later release does nothing.
+     *
+     * @param ttl how long the lock waits to be attached. No margin is added, but the rest of {@link LockOptions#atLeast()} is
+     *     covered
+     * @return the secret that attaches the lock once. If the future fails, the lock is released instead. It fails with
+     *     {@link KvLockLostException} if the lock was lost, and with {@link IllegalStateException} if it was released or
+     *     detached before
+     * @throws IllegalArgumentException if the TTL is not between 1 ms and 365 days. The lock then stays held
+     */
+    public Future<String> detach(Duration ttl) {
+        LockOptions.within("The TTL of a detached lock", ttl, Duration.ofMillis(1));
+        return confinement.run(() -> lease.detach(ttl));
+    }
+
+    /**
      * Releases the lock. This never releases a later holder's lock, so it is safe to call twice. Others are still excluded
      * until {@link LockOptions#atLeast()} has elapsed, but this call does not wait for that.
      *

@@ -135,6 +135,41 @@ public final class KvSharedData implements SharedData {
                 .map(lease -> KvLock.of(confinement, name, lease, finishBeforeClose)));
     }
 
+    /** Attaches a lock with the default options; see {@link #attachLock(String, String, LockOptions)}. */
+    public Future<KvLock> attachLock(String name, String secret) {
+        return attachLock(name, secret, lockOptions);
+    }
+
+    /**
+     * Becomes the holder of a lock that {@link KvLock#detach} has left, with a higher fencing token. The options replace
+     * those of the former holder, and {@link LockOptions#maxWait()} limits only the wait through an outage.
+     *
+     * @return a future of the lock, or of null if the secret is wrong, was used or has expired
+     */
+    public Future<KvLock> attachLock(String name, String secret, LockOptions options) {
+        return attachLock(name, secret, options, Promise.<Void>promise().future());
+    }
+
+    /**
+     * The {@code attachLock} of a client whose callers can stop waiting. This method is not intended for applications.
+     *
+     * @param cancelled as for {@link #lock(String, LockOptions, Future)}
+     */
+    public Future<KvLock> attachLock(String name, String secret, LockOptions options, Future<Void> cancelled) {
+        Objects.requireNonNull(name, "name");
+        Objects.requireNonNull(secret, "secret");
+        Objects.requireNonNull(options, "options");
+        return confinement.run(
+                () -> AttachingKey.attach(queues.loop(client), name, secret, options, confinement.adopt(cancelled))
+                        .map(lease -> {
+                            if (lease == null) {
+                                return null;
+                            }
+                            queues.lock(client, name).taken(lease, options);
+                            return KvLock.of(confinement, name, lease, finishBeforeClose);
+                        }));
+    }
+
     /** Runs a function once per key, with the default options; see {@link #once(String, Class, Supplier, KvOnceOptions)}. */
     public <T> Future<T> once(String key, Class<T> type, Supplier<Future<T>> function) {
         return once(key, type, function, KvOnceOptions.DEFAULT);

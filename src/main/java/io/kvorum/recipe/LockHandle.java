@@ -20,6 +20,12 @@ public interface LockHandle {
     /** See {@link KvLock#extend}. */
     Future<Boolean> extend(Duration length, Duration atLeast);
 
+    /** See {@link KvLock#detach}. */
+    default Future<String> detach(Duration ttl) {
+        return Future.failedFuture(new UnsupportedOperationException(
+                "A lock of the cluster manager belongs to its member. To detach a lock, acquire it with KvSharedData"));
+    }
+
     /** See {@link KvLock#unlock}. */
     Future<Void> release();
 

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** One contender's access to a lock's key. */
-final class LockKey extends LeasedKey {
+class LockKey extends LeasedKey {
     static final String PREFIX = "lock:";
 
     LockKey(Loop loop, String name, LockOptions options) {
@@ -72,6 +72,10 @@ final class LockKey extends LeasedKey {
 
     @Override
     boolean isOurs(GetResult read) {
+        return hasId(read, id) || (detachedId != null && hasId(read, detachedId));
+    }
+
+    static boolean hasId(GetResult read, String id) {
         return id.equals(document(read).getValue("id"));
     }
 

@@ -169,6 +169,11 @@ public final class LockOptions {
         return kept.compareTo(leased) > 0 ? kept : leased;
     }
 
+    /** An attachment reads first. It waits only through outages, so {@link #atLeast} is no reason to give up at once. */
+    LockOptions forAttachment() {
+        return readFirst(true).maxWait(maxWait == null ? DEFAULT_WAIT : maxWait);
+    }
+
     boolean readFirst() {
         return readFirst;
     }
@@ -185,7 +190,7 @@ public final class LockOptions {
         return within("Lock lease", time, renewed ? Duration.ofSeconds(1) : Duration.ofMillis(1));
     }
 
-    private static Duration within(String what, Duration time, Duration min) {
+    static Duration within(String what, Duration time, Duration min) {
         if (time.compareTo(min) < 0 || time.compareTo(LONGEST) > 0) {
             throw new IllegalArgumentException(what + " must be between " + text(min) + " and 365d, got " + text(time));
         }

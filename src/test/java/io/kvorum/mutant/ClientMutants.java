@@ -11,6 +11,7 @@ final class ClientMutants {
     private static final String WAITING = "recipe.LockWaitingTest";
     private static final String DELAY = "client.failover.CallDelayTest";
     private static final String LEASES = "recipe.LeaseTest";
+    private static final String DETACHING = "recipe.DetachingTest";
     private static final String NO_CLIENT = "random clusters do not run the Java client";
 
     static final List<Mutant> ALL = List.of(
@@ -59,6 +60,12 @@ final class ClientMutants {
             Mutant.of("failed-release-is-dropped", "A release that has met an outage is not retried.")
                     .in(LEASE, "this::tryRelease, terms.ttl()", "this::tryRelease, Duration.ZERO")
                     .caughtByTest(WAITING, NO_CLIENT),
+            Mutant.of("former-holder-releases", "Closing a lock undoes its detaching.")
+                    .in(LEASE, "isDetached = true;", "")
+                    .caughtByTest(DETACHING, NO_CLIENT),
+            Mutant.of("any-secret-attaches", "A caller with a wrong or used secret replaces the holder.")
+                    .in("recipe/AttachingKey.java", "!hasId(read, secretHash)", "!read.found()")
+                    .caughtByTest(DETACHING, NO_CLIENT),
             Mutant.of("work-under-reservation", "A reservation counts as the lock.")
                     .in(ACQUISITION, "insert(step).map(this::reserved)", "beginLease(() -> insert(step))")
                     .in(PLAN, "action == Action.RESERVE ? State.OURS : State.ACQUIRED", "State.ACQUIRED")

@@ -9,9 +9,10 @@ import org.junit.jupiter.api.Test;
  * Simulates a lock whose waiters queue at its home, beside clients that poll. Select seeds with {@code -Dlocks.*}; see {@link SeedTest}.
  *
  * <p>In all seeds, waiters hang up, vanish without hanging up, and stall until their reservation has expired. A third of the seeds add
- * crashes, pauses and partitions, and another third moves, some with skewed clocks. No lock may have two holders, and no fencing token may
- * fall, unless a majority has lost its disks. The remaining seeds are healthy. There no request may fail, no waiter may be passed by one
- * that came a round later, and the key may not stay free while somebody waits.
+ * crashes, pauses and partitions, and another third moves, some with skewed clocks. In those, holders also detach the lock, and two
+ * processes try to attach it. No lock may have two holders, no secret work twice, and no fencing token fall, unless a majority has lost its
+ * disks. The remaining seeds are healthy. There no request may fail, no waiter may be passed by one that came a round later, and the key
+ * may not stay free while somebody waits.
  */
 class LockSimulationTest {
     private static final int MIN_SEEDS_FOR_RARE_PATHS = 60;
@@ -32,6 +33,8 @@ class LockSimulationTest {
                                 "lock taken by a poller",
                                 "key granted to a vanished waiter",
                                 "reservation lost",
+                                "attachment confirmed",
+                                "attachment lost",
                                 "reserving client served under skew",
                                 "lock granted during a move",
                                 "lock write repeated in doubt");

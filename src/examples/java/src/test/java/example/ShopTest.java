@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -120,6 +121,21 @@ class ShopTest {
             assertEquals("settings/gifts", changed.take());
             assertTrue(settings.isOn("gifts"));
         }
+    }
+
+    @Test
+    void a_seat_is_held_on_one_server_and_paid_once_on_another() {
+        String secret;
+        try (Kvorum other = Kvorum.connect(node.url())) {
+            secret = new Seats(other).hold("7A").orElseThrow();
+        }
+        Seats seats = new Seats(kv);
+        assertEquals(Optional.empty(), seats.hold("7A"));
+
+        List<Long> sales = new ArrayList<>();
+        seats.pay("7A", secret, sales::add);
+        assertThrows(NoSuchElementException.class, () -> seats.pay("7A", secret, sales::add));
+        assertEquals(1, sales.size());
     }
 
     @Test

@@ -106,9 +106,29 @@ final class LockClient {
 
     /** Yields the grant, or null if the wait has ended or the client has hung up. */
     Future<Grant> acquire(long maxWaitMillis) {
-        current = reserves() ? new Planned(maxWaitMillis) : new Repeated(maxWaitMillis);
+        current = reserves() ? new Planned(maxWaitMillis, null) : new Repeated(maxWaitMillis);
         current.ask();
         return current.result.future();
+    }
+
+    /** Like {@link #acquire}, but takes the place of a detached value, and of no other. */
+    Future<Grant> attach(Value detached, long maxWaitMillis) {
+        current = new Planned(maxWaitMillis, detached);
+        current.ask();
+        return current.result.future();
+    }
+
+    /** Yields the detached value, even if its write has failed, because it may still arrive. */
+    Future<Value> detach(Grant grant, long ttlMillis) {
+        history.released(grant);
+        Value detached = Value.text("detached-" + grant.token());
+        return replace(grant.etag(), detached, ttlMillis).transform(any -> Future.succeededFuture(detached));
+    }
+
+    private Future<WriteAnswer> replace(String etag, Value value, long ttlMillis) {
+        RequestOptions options = ifMatch(etag).with(RequestFields.TTL, Expiry.after(ttlMillis));
+        return write((node, attempt) -> deliver(node, WriteRequest.put(KEY, value, options.and(attempt), deadline())))
+                .onSuccess(written -> history.taken(ttlMillis));
     }
 
     /** Ends the present acquisition as the death of the process would. */
@@ -370,19 +390,25 @@ final class LockClient {
 
     /** Takes the steps of the Java client's plan. Steps and answers have the names of {@code lock-cases.json}. */
     private final class Planned extends Acquisition {
-        private final NamedPlan plan = new NamedPlan(
-                LockOptions.DEFAULT
-                        .lease(Duration.ofMillis(terms.leaseMillis()))
-                        .margin(Duration.ofMillis(terms.marginMillis())),
-                true);
+        private final NamedPlan plan;
+
+        /** The value to attach; null for an ordinary acquisition. */
+        private final Value detached;
 
         /** The ETag of this acquisition's value, and the grant once the lease has begun. */
         private String etag;
 
         private Grant grant;
 
-        Planned(long maxWaitMillis) {
+        Planned(long maxWaitMillis, Value detached) {
             super(maxWaitMillis);
+            this.detached = detached;
+            this.plan = new NamedPlan(
+                    LockOptions.DEFAULT
+                            .lease(Duration.ofMillis(terms.leaseMillis()))
+                            .margin(Duration.ofMillis(terms.marginMillis()))
+                            .readFirst(detached != null),
+                    true);
         }
 
         @Override
@@ -390,7 +416,7 @@ final class LockClient {
             if (result.future().isComplete()) {
                 return;
             }
-            NamedPlan.Step step = plan.next(leftMillis(), "free", false);
+            NamedPlan.Step step = plan.next(leftMillis(), detached == null ? "free" : "none", false);
             switch (step.action()) {
                 case "hold" -> hold(grant);
                 case "give_up" -> result.complete(null);
@@ -418,11 +444,15 @@ final class LockClient {
 
         private String found(ReadAnswer read) {
             Sibling stored = AnswerJson.onlyValue(read.versioned());
-            if (stored == null) {
-                return "free";
-            }
             etag = AnswerJson.etagOrNull(read.versioned());
-            return value.equals(stored.value()) ? "ours" : "held";
+            if (stored != null
+                    && (stored.value().equals(value) || stored.value().equals(detached))) {
+                return "ours";
+            }
+            if (detached != null) {
+                result.tryComplete(null);
+            }
+            return stored == null ? "free" : "held";
         }
 
         private Future<String> beginLease(Supplier<Future<WriteAnswer>> write) {
@@ -434,14 +464,12 @@ final class LockClient {
         }
 
         private Future<String> confirm(long ttlMillis) {
-            RequestOptions options = ifMatch(etag).with(RequestFields.TTL, Expiry.after(ttlMillis));
             Future<Void> stall = sleep(stallMillis);
             stallMillis = 0;
-            return stall.compose(woken -> beginLease(() -> write((node, attempt) ->
-                                    deliver(node, WriteRequest.put(KEY, value, options.and(attempt), deadline())))
-                            .onSuccess(written -> history.taken(ttlMillis))))
+            return stall.compose(woken -> beginLease(() -> replace(etag, value, ttlMillis)))
                     .andThen(answer -> cluster.coverage()
-                            .count(answer.succeeded() ? "reservation confirmed" : "reservation lost"));
+                            .count((detached == null ? "reservation " : "attachment ")
+                                    + (answer.succeeded() ? "confirmed" : "lost")));
         }
     }
 

@@ -4,8 +4,11 @@ import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
 import io.kvorum.request.QueuePlace;
 import io.kvorum.sim.cluster.SimCluster;
+import io.kvorum.version.Value;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Checks what the clients of one lock see. Under any faults, no two hold it at once and no fencing token falls. On a healthy cluster,
@@ -20,6 +23,7 @@ final class LockHistory {
     private final SimCluster cluster;
     private final boolean isHealthy;
     private final List<Wait> waits = new ArrayList<>();
+    private final Set<Value> usedSecrets = new HashSet<>();
 
     /** The latest grant that reached its client within the lease; null before the first. */
     private Grant latest;
@@ -89,6 +93,13 @@ final class LockHistory {
         }
         latest = grant;
         heldUntilNanos = grant.leaseEndNanos();
+    }
+
+    /** A secret works once, even after its first user has released the lock. */
+    void attached(Value detached, Grant grant) {
+        if (!usedSecrets.add(detached) && !cluster.lostVotes().mayHaveLostWrites()) {
+            report(Promise.ONE_HOLDER, grant + " has attached " + detached.asText() + " for a second time");
+        }
     }
 
     private boolean isInQueue(Wait wait) {

@@ -6,11 +6,13 @@ import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.locks.LockClient.Style;
 import io.kvorum.sim.locks.LockClient.Terms;
 import io.kvorum.sim.locks.LockHistory.Grant;
+import io.kvorum.version.Value;
+import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Contenders for one lock, who queue, poll, stall, give up, hang up and vanish. {@link LockHistory} checks what they see. */
+/** Contenders for one lock, who queue, poll, stall, detach, give up, hang up and vanish. {@link LockHistory} checks what they see. */
 public final class LockWorkload {
     private static final long MILLI = 1_000_000;
     private static final int MAX_CLIENTS = 7;
@@ -27,18 +29,21 @@ public final class LockWorkload {
     /** Some stalls end just before a reservation of three seconds does, and some after it. */
     private static final long SHORTEST_STALL_MILLIS = 2_700;
 
+    private static final long MAX_DETACHED_MILLIS = 1_000;
     private static final long MAX_HANG_UP_GAP_MILLIS = 1_500;
 
     private final SimCluster cluster;
     private final Random random;
     private final boolean isHealthy;
     private final boolean hasClockSkew;
+    private final long marginMillis;
     private final List<LockClient> clients = new ArrayList<>();
     private final LockHistory history;
 
     /** Until when the present holder will certainly hold the lock. */
     private long holdEndNanos;
 
+    private int attachers;
     private boolean isStopped;
 
     /** @param isHealthy whether the run has no faults and no moves */
@@ -48,7 +53,7 @@ public final class LockWorkload {
         this.isHealthy = isHealthy;
         this.hasClockSkew = hasClockSkew;
         this.history = new LockHistory(cluster, isHealthy);
-        long marginMillis = MARGIN_MILLIS + (hasClockSkew ? 2 * SimSettings.MAX_SKEW_MILLIS : 0);
+        this.marginMillis = MARGIN_MILLIS + (hasClockSkew ? 2 * SimSettings.MAX_SKEW_MILLIS : 0);
         int count = 2 + random.nextInt(MAX_CLIENTS - 1);
         boolean hasPoller = random.nextBoolean();
         for (int i = 0; i < count; i++) {
@@ -86,14 +91,14 @@ public final class LockWorkload {
                 client.stallBeforeConfirming(
                         random.nextInt(10) == 0 ? SHORTEST_STALL_MILLIS + random.nextLong(1_000) : 0);
                 client.acquire(MAX_WAITS_MILLIS.get(random.nextInt(MAX_WAITS_MILLIS.size())))
-                        .onSuccess(grant -> hold(client, grant));
+                        .onSuccess(grant -> hold(client, grant, () -> contendSoon(client)));
             }
         });
     }
 
-    private void hold(LockClient client, Grant grantOrNull) {
+    private void hold(LockClient client, Grant grantOrNull, Runnable whenDone) {
         if (grantOrNull == null) {
-            contendSoon(client);
+            whenDone.run();
             return;
         }
         long leaseLeftMillis = (grantOrNull.leaseEndNanos() - cluster.time().nowNanos()) / MILLI;
@@ -105,7 +110,31 @@ public final class LockWorkload {
         if (hasClockSkew && client.reserves()) {
             cluster.coverage().count("reserving client served under skew");
         }
-        after(millis, () -> client.release(grantOrNull).onComplete(released -> contendSoon(client)));
+        after(millis, () -> letGo(client, grantOrNull).onComplete(any -> whenDone.run()));
+    }
+
+    /** Only runs with faults or moves detach, because the healthy ones are about the queue. */
+    private Future<?> letGo(LockClient client, Grant grant) {
+        if (isHealthy || isStopped || random.nextInt(4) != 0) {
+            return client.release(grant);
+        }
+        return client.detach(grant, 1 + random.nextLong(MAX_DETACHED_MILLIS)).onSuccess(detached -> {
+            attachSoon(detached);
+            attachSoon(detached);
+        });
+    }
+
+    /** A new process attaches the lock. It often races with another, and sometimes with the expiry. */
+    private void attachSoon(Value detached) {
+        Terms terms = new Terms(Style.RESERVES, SHORT_LEASE_MILLIS, marginMillis);
+        LockClient client = new LockClient(cluster, history, "attacher" + attachers++, terms, this::anyNode, random);
+        after(random.nextInt(3) == 0 ? random.nextLong(MAX_DETACHED_MILLIS) : 0, () -> client.attach(detached, 10_000)
+                .onSuccess(grant -> {
+                    if (grant != null) {
+                        history.attached(detached, grant);
+                    }
+                    hold(client, grant, () -> {});
+                }));
     }
 
     /** A hang-up that meets a grant leaves the lock to nobody, which a healthy run would take for a delayed hand-over. */

@@ -95,6 +95,11 @@ final class AsyncClient implements AsyncKvorum {
     }
 
     @Override
+    public CompletionStage<Optional<FencedLock>> attachLock(String name, String secret, LockOptions options) {
+        return caller.stage(calls.attachLock(name, secret, options));
+    }
+
+    @Override
     public CompletionStage<Long> add(String key, long amount, AddOptions options) {
         return caller.stage(calls.add(key, amount, options));
     }

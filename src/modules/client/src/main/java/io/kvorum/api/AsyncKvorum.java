@@ -183,6 +183,14 @@ public interface AsyncKvorum {
     /** See {@link Kvorum#tryLock(String, LockOptions)}. */
     CompletionStage<Optional<FencedLock>> tryLock(String name, LockOptions options);
 
+    /** See {@link Kvorum#attachLock(String, String)}. */
+    default CompletionStage<Optional<FencedLock>> attachLock(String name, String secret) {
+        return attachLock(name, secret, LockOptions.DEFAULT);
+    }
+
+    /** See {@link Kvorum#attachLock(String, String, LockOptions)}. */
+    CompletionStage<Optional<FencedLock>> attachLock(String name, String secret, LockOptions options);
+
     /** See {@link Kvorum#leader}. */
     CompletionStage<Optional<String>> leader(String name);
 

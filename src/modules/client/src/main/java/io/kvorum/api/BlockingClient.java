@@ -118,6 +118,11 @@ final class BlockingClient implements Kvorum {
     }
 
     @Override
+    public Optional<FencedLock> attachLock(String name, String secret, LockOptions options) {
+        return caller.await(calls.attachLock(name, secret, options));
+    }
+
+    @Override
     public long add(String key, long amount, AddOptions options) {
         return caller.await(calls.add(key, amount, options));
     }

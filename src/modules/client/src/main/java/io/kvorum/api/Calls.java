@@ -225,34 +225,52 @@ final class Calls {
         return new Call<LockAdapter, FencedLock>(
                 "lock",
                 false,
-                application -> acquire(name, options.forLock(), application),
+                application -> acquire(name, application, cancelled -> shared.lock(name, options.forLock(), cancelled)),
                 lock -> lock,
                 lock -> releaseUnused(name, lock));
     }
 
-    /** The request yields the lock itself or null, because the connection must recognize a lock that arrives as it closes. */
     Call<?, Optional<FencedLock>> tryLock(String name, LockOptions options) {
-        Function<ApplicationThread, Future<LockAdapter>> request =
-                application -> acquire(name, options.forTryLock(), application)
-                        .recover(failure -> failure instanceof io.kvorum.recipe.LockHeldException
-                                ? Future.succeededFuture()
-                                : Future.failedFuture(failure));
+        return optionalLock("tryLock", name, cancelled -> shared.lock(name, options.forTryLock(), cancelled)
+                .recover(failure -> failure instanceof io.kvorum.recipe.LockHeldException
+                        ? Future.succeededFuture()
+                        : Future.failedFuture(failure)));
+    }
+
+    Call<?, Optional<FencedLock>> attachLock(String name, String secret, LockOptions options) {
+        return optionalLock(
+                "attachLock", name, cancelled -> shared.attachLock(name, secret, options.forLock(), cancelled));
+    }
+
+    /** The request yields the lock itself or null, because the connection must recognize a lock that arrives as it closes. */
+    private Call<?, Optional<FencedLock>> optionalLock(
+            String operation, String name, Function<Future<Void>, Future<KvLock>> request) {
         return new Call<LockAdapter, Optional<FencedLock>>(
-                "tryLock", false, request, Optional::ofNullable, taken -> Optional.ofNullable(taken)
-                        .ifPresent(lock -> releaseUnused(name, lock)));
+                operation,
+                false,
+                application -> acquire(name, application, request),
+                Optional::ofNullable,
+                taken -> Optional.ofNullable(taken).ifPresent(lock -> releaseUnused(name, lock)));
     }
 
     /** A caller that stops waiting leaves the lock's queue. */
     private Future<LockAdapter> acquire(
-            String name, io.kvorum.recipe.LockOptions options, ApplicationThread application) {
+            String name, ApplicationThread application, Function<Future<Void>, Future<KvLock>> request) {
         Promise<Void> cancelled = Promise.promise();
-        Future<KvLock> lock = shared.lock(name, options, cancelled.future());
+        Future<KvLock> lock = request.apply(cancelled.future());
         application.left().whenComplete((result, failure) -> {
             if (!lock.isComplete()) {
                 cancelled.complete();
             }
         });
-        return lock.map(taken -> new LockAdapter(name, taken, caller));
+        return lock.map(taken ->
+                taken == null ? null : new LockAdapter(name, taken, caller, secret -> releaseDetached(name, secret)));
+    }
+
+    private void releaseDetached(String name, String secret) {
+        Future<Void> released = shared.attachLock(name, secret)
+                .compose(lock -> lock == null ? Future.succeededFuture() : lock.unlockNow());
+        Release.logFailure(name, connection.async().stage(released));
     }
 
     /** No job has run under this lock, so it must not keep others out for its {@link LockOptions#atLeast}. */

@@ -39,6 +39,21 @@ public interface FencedLock extends AutoCloseable {
     boolean extend(Duration lease, Duration atLeast);
 
     /**
+     * Stops holding the lock, but keeps others out, so that any process can continue with {@link Kvorum#attachLock}. If the
+     * cluster fails this call, the lock is released instead. In both cases, a later close does nothing.
+     *
+     * @param ttl how long the lock waits to be attached, from 1 ms to 365 days. No margin is added, but the rest of
+     *     {@link LockOptions#atLeast} is covered
+     * @return the secret that attaches the lock once
+     * @throws LockLostException if the lock was lost
+     * @throws IllegalStateException if the lock was already closed or detached
+     */
+    String detach(Duration ttl);
+
+    /** Like {@link #detach}, but does not block. If the stage is cancelled, the lock is released. */
+    CompletionStage<String> detachAsync(Duration ttl);
+
+    /**
      * Like {@link #close()}, but ignores {@link LockOptions#atLeast}. Use it after a failed job, so that another
      * process can retry immediately. It reports no loss, which would hide the job's own exception.
      */

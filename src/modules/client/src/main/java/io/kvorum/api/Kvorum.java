@@ -274,6 +274,19 @@ public interface Kvorum extends AutoCloseable {
     /** Like {@link #tryLock(String)}, but waits if the options set {@link LockOptions#maxWait}. */
     Optional<FencedLock> tryLock(String name, LockOptions options);
 
+    /** Attaches a lock with the default options; see {@link #attachLock(String, String, LockOptions)}. */
+    default Optional<FencedLock> attachLock(String name, String secret) {
+        return attachLock(name, secret, LockOptions.DEFAULT);
+    }
+
+    /**
+     * Becomes the holder of a lock that {@link FencedLock#detach} has left, with a higher fencing token. The options
+     * replace those of the former holder, and {@link LockOptions#maxWait} limits only the wait through an outage.
+     *
+     * @return empty if the secret is wrong, was used or has expired
+     */
+    Optional<FencedLock> attachLock(String name, String secret, LockOptions options);
+
     /** Campaigns with the default options; see {@link #campaign(String, LockOptions, LeaderListener)}. */
     default Candidate campaign(String name, LeaderListener listener) {
         return campaign(name, LockOptions.DEFAULT, listener);

@@ -7,6 +7,7 @@ import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Adapts a {@link KvLock} for use on application threads. */
@@ -14,6 +15,7 @@ final class LockAdapter implements FencedLock, Unlockable {
     private final String name;
     private final KvLock lock;
     private final CallRunner caller;
+    private final Consumer<String> discardSecret;
     private final CompletableFuture<String> lost = new CompletableFuture<>();
     private final Runnable atClientClose;
     private Release released;
@@ -21,10 +23,12 @@ final class LockAdapter implements FencedLock, Unlockable {
     /** Why the lock is no longer held. A lease can run out before its timer tells of that. */
     private volatile String lossReason = "The lease was not renewed in time";
 
-    LockAdapter(String name, KvLock lock, CallRunner caller) {
+    /** @param discardSecret releases a detached lock whose secret the application never got */
+    LockAdapter(String name, KvLock lock, CallRunner caller, Consumer<String> discardSecret) {
         this.name = name;
         this.lock = lock;
         this.caller = caller;
+        this.discardSecret = discardSecret;
         this.atClientClose = () -> lose("The client was closed");
         caller.atClose(atClientClose);
         lock.lost().onSuccess(this::lose);
@@ -55,6 +59,26 @@ final class LockAdapter implements FencedLock, Unlockable {
     @Override
     public boolean extend(Duration lease, Duration atLeast) {
         return caller.await(Call.write("extend", () -> lock.extend(lease, atLeast), done -> done));
+    }
+
+    @Override
+    public String detach(Duration ttl) {
+        return caller.await(detaching(ttl));
+    }
+
+    @Override
+    public CompletionStage<String> detachAsync(Duration ttl) {
+        return caller.stage(detaching(ttl));
+    }
+
+    private Call<String, String> detaching(Duration ttl) {
+        return new Call<>("detach", true, application -> beginDetach(ttl), secret -> secret, discardSecret);
+    }
+
+    private synchronized Future<String> beginDetach(Duration ttl) {
+        Future<String> secret = lock.detach(ttl);
+        release(() -> Release.none(name));
+        return secret;
     }
 
     @Override

@@ -48,6 +48,11 @@ final class Release {
         this.stages = stages;
     }
 
+    /** The release of a lock that needs none, because it was detached. */
+    static Release none(String name) {
+        return new Release(name, CompletableFuture.completedFuture(null), answered -> answered, () -> Runnable::run);
+    }
+
     void follows(LockLostException loss) {
         knownLoss = loss;
     }

@@ -46,6 +46,49 @@ class LocksIT extends OneNode {
     }
 
     @Test
+    void a_detached_lock_outlives_its_client_and_is_attached_ahead_of_the_waiters() throws Exception {
+        FencedLock former;
+        String secret;
+        try (Kvorum first = node.client().build();
+                FencedLock lock = first.lock("seat", LockOptions.DEFAULT.holder("Ada"))) {
+            former = lock;
+            assertThatThrownBy(() -> lock.detach(Duration.ZERO)).isInstanceOf(IllegalArgumentException.class);
+            secret = lock.detach(HOUR);
+            assertThat(lock.isHeld()).isFalse();
+            assertThatThrownBy(() -> lock.detach(HOUR)).isInstanceOf(IllegalStateException.class);
+        }
+        assertThat(kv.leader("seat")).contains("Ada");
+        CompletionStage<FencedLock> waiter = kv.async().lock("seat", LockOptions.DEFAULT.maxWait(HOUR));
+
+        try (FencedLock next = kv.attachLock("seat", secret).orElseThrow()) {
+            assertThat(next.token()).isGreaterThan(former.token());
+            assertThat(TestNode.result(kv.async().attachLock("seat", secret))).isEmpty();
+            TestNode.result(former.closeAsync());
+            assertThat(waiter.toCompletableFuture()).isNotDone();
+        }
+        TestNode.result(waiter).close();
+        assertThat(former.lost().toCompletableFuture()).isNotDone();
+    }
+
+    @Test
+    void only_the_detaching_reports_a_loss() {
+        try (FencedLock lock = kv.lock("gone")) {
+            kv.delete("lock:gone");
+            assertThatThrownBy(() -> lock.detach(HOUR)).isInstanceOf(LockLostException.class);
+        }
+    }
+
+    @Test
+    void a_lock_whose_secret_reaches_nobody_is_released() {
+        CompletableFuture<Runnable> completion = new CompletableFuture<>();
+        try (Kvorum own = node.client().executor(completion::complete).build()) {
+            own.lock("unsold").detachAsync(HOUR).toCompletableFuture().cancel(true);
+            completion.join().run();
+            await().atMost(TestNode.PATIENCE).until(() -> kv.leader("unsold").isEmpty());
+        }
+    }
+
+    @Test
     void a_holder_hears_of_the_loss_on_a_thread_that_may_block() throws Exception {
         try (FencedLock lock = kv.lock("stolen")) {
             CompletionStage<String> told = lock.lost()
