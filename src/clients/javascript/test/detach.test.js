@@ -46,7 +46,7 @@ test('a lock is attached once, and its former holder has no say', async (t) => {
   assert.equal(await kv.attachLock('seat', stored.entry?.value.id), undefined);
   await assert.rejects(kv.attachLock('seat', /** @type {any} */ (undefined)), /must be a string/);
   const lock = await kv.attachLock('seat', secret);
-  assert(lock?.isHeld() && !await kv.attachLock('seat', secret));
+  assert(lock && lock.isHeld() && !await kv.attachLock('seat', secret));
   await lock.close();
   assert(!await kv.attachLock('seat', secret) && !stored.entry && !JSON.stringify(node.items).includes(secret));
 });

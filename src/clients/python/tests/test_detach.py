@@ -46,7 +46,8 @@ def test_a_lock_is_attached_once_and_its_former_holder_has_no_say(mock: Mock) ->
         assert len(node.items) == 2 and kv.try_lock("seat") is None
 
         assert kv.attach_lock("seat", node.stored[KEY]["value"]["id"]) is None
-        pytest.raises(TypeError, kv.attach_lock, "seat", None).match("must be a str")
+        with pytest.raises(TypeError, match="must be a str"):
+            kv.attach_lock("seat", None)  # type: ignore[arg-type]
         lock = kv.attach_lock("seat", secret)
         assert lock and lock.is_held() and kv.attach_lock("seat", secret) is None
         lock.close()
@@ -103,7 +104,8 @@ def test_a_lock_whose_secret_nobody_got_is_released(mock: Mock) -> None:
 
 @pytest.mark.parametrize("refusal", [problem(403, "forbidden"), problem(503, "disk_full")])
 def test_an_attempt_that_wrote_nothing_leaves_the_secret_valid(mock: Mock, refusal: Step) -> None:
-    node = with_detached_lock(mock(lambda: refusal if node.items[-1]["op"] == "put" else "store"))
+    node = with_detached_lock(mock())
+    node.script = [lambda: refusal if node.items[-1]["op"] == "put" else "store"]
     with (
         Kvorum(node.url, timeout=LONG) as kv,
         pytest.raises((RejectedError, UnavailableError)),
