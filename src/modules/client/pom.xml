@@ -181,6 +181,7 @@
                   <artifact>io.kvorum:kvorum</artifact>
                   <excludes>
                     <exclude>io/kvorum/**/console/**</exclude>
+                    <exclude>io/kvorum/http/openapi-template.json</exclude>
                     <!-- They are empty, and would be kept even for the node's packages. -->
                     <exclude>io/kvorum/**/package-info.class</exclude>
                   </excludes>
@@ -198,6 +199,13 @@
                     <exclude>**/Rapidhash*</exclude>
                     <exclude>**/*Wyhash*</exclude>
                   </excludes>
+                </filter>
+                <!-- HTTP/3 cannot run without native code. Vert.x names its headers for every protocol. -->
+                <filter>
+                  <artifact>io.netty:netty-codec-http3</artifact>
+                  <includes>
+                    <include>**/*Http3Headers*</include>
+                  </includes>
                 </filter>
                 <!-- Loaded by name. -->
                 <filter>
