@@ -182,7 +182,7 @@ class KeysIT extends OneNode {
     }
 
     @Test
-    void the_refusal_of_a_rate_limit_is_a_decision() {
+    void the_refusal_of_a_rate_limit_is_a_decision() throws Exception {
         RateLimitOptions two = RateLimitOptions.DEFAULT.burst(3).cost(2);
         assertThat(kv.rateLimit("limit", 1, HOUR, two)).isEqualTo(new RateLimitDecision(true, 1, Duration.ZERO));
         RateLimitDecision refused = TestNode.result(kv.async().rateLimit("limit", 1, HOUR, two));
