@@ -20,7 +20,7 @@ import { EventParser, toWatchEvent } from './watch.js';
 
 /** A node says at least every 5 seconds whether the watch is current. */
 export const HEARTBEAT_TIMEOUT = 15_000;
-/** A node may need half a minute to load a large prefix. */
+/** A node that is stale for half a minute without progress is left. */
 const MAX_CONSECUTIVE_STALE = 6;
 const REVIEW_INTERVAL = 100;
 const PROBE_INTERVAL = 500;
@@ -42,6 +42,8 @@ export class Subscription {
   #rounds = 0;
   #consecutiveStale = 0;
   #hasRefreshedToken = false;
+  /** @type {(() => void) | undefined} */
+  #restartTimeout;
   /** @type {string | undefined} */
   #authorization;
   /** Aborts when the watch has ended. The reason is null if it or its client was closed. */
@@ -100,10 +102,15 @@ export class Subscription {
     }
   }
 
-  /** Returns the next event that is not stale. The watch fails if none comes in time. */
+  /** Returns the next event that is not stale. The watch fails if the nodes stall before that. */
   async nextWithinTimeout() {
     const timeout = this.options.timeout ?? this.#clientTimeout;
-    const cancelTimer = startTimer(timeout, () => this.stop(this.#lastProblem));
+    const start = () => startTimer(timeout, () => this.stop(this.#lastProblem));
+    let cancelTimer = start();
+    this.#restartTimeout = () => {
+      cancelTimer();
+      cancelTimer = start();
+    };
     try {
       while (true) {
         const event = await this.next();
@@ -112,6 +119,7 @@ export class Subscription {
       }
     } finally {
       cancelTimer();
+      this.#restartTimeout = undefined;
     }
   }
 
@@ -163,6 +171,10 @@ export class Subscription {
         const chunk = await this.#supervise(exchange, health, exchange.read());
         if (chunk === undefined) throw new ConnectionError('the node ended the stream');
         for (const parsed of parser.add(chunk)) {
+          if (parsed.name === 'loading') {
+            this.#consecutiveStale = 0;
+            this.#restartTimeout?.();
+          }
           const event = toWatchEvent(parsed);
           if (event && this.#isWanted(event)) yield this.#record(event);
         }

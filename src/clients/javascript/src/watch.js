@@ -14,7 +14,7 @@ import { parse } from './json.js';
  * @property {boolean} [exact] watch one key instead of a prefix
  * @property {boolean} [allEvents] also yield each synced and stale event
  * @property {string} [since] resume after the event with this id
- * @property {number} [timeout] how long the watch may take to begin
+ * @property {number} [timeout] how long the watch may stall before it has begun
  * @property {AbortSignal} [signal] ends the watch with its reason
  */
 
@@ -96,7 +96,7 @@ export class EventParser {
 }
 
 /**
- * Returns undefined for a type that this client does not know.
+ * Returns undefined for a type that applications do not see, or that this client does not know.
  * @param {ServerSentEvent} event
  * @returns {WatchEvent | undefined}
  */

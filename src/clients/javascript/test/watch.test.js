@@ -53,6 +53,20 @@ test('a watch that cannot begin fails', async (t) => {
   await assert.rejects(connect(t, [node]).watch('', { timeout: 200 }), UnavailableError);
 });
 
+test('a watch waits at a node for as long as it reports progress', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const pieces = [...Array(7).fill(event('stale', problem(503, 'overloaded')) + event('loading', { keys: 1 })), event('synced', {}, '7')];
+  const body = new ReadableStream({
+    pull(controller) {
+      t.mock.timers.tick(40);
+      if (pieces.length) controller.enqueue(Buffer.from(pieces.shift()));
+    },
+  }, { highWaterMark: 0 });
+  const fetch = t.mock.fn(async () => new Response(body, { headers: { 'Content-Type': 'text/event-stream' } }));
+  const watch = await connect(t, 'localhost', { fetch }).watch('', { timeout: 100, allEvents: true });
+  assert.deepEqual([(await watch.next()).value?.type, fetch.mock.callCount()], ['synced', 1]);
+});
+
 test('a watch ends quietly when it is closed, and with the reason when it is aborted', async (t) => {
   const [node, abort] = [await mock(t), new AbortController()];
   node.stream = [event('synced', {}, '7')];

@@ -24,7 +24,7 @@ from ._transport import Transport
 
 # A node speaks every 5 seconds.
 HEARTBEAT_TIMEOUT = 15
-# A node may need half a minute to load a large prefix.
+# A node that is stale for half a minute without progress is left.
 _MAX_STALE_IN_A_ROW = 6
 _TEMPORARY_REJECTIONS = {"too_many_failed_logins", "level_not_reached"}
 _CHECK_INTERVAL = 0.1
@@ -295,7 +295,9 @@ class Stream:
             chunk = bytes(exchange.body)
             exchange.body.clear()
             for name, data, event_id in parser.add(chunk):
-                if event := decode_event(name, data, event_id):
+                if name == "loading":
+                    self._note_progress()
+                elif event := decode_event(name, data, event_id):
                     await self._deliver(event)
 
     async def _receive(
@@ -324,13 +326,16 @@ class Stream:
             if event.problem.status or not self._last_problem.status:
                 self._last_problem = event.problem
         else:
-            self._stale_in_a_row = 0
-            self._progress_at = now()
+            self._note_progress()
         if event.type == "synced":
             self._rounds = 0
             self._has_replaced_token = False
         self._last_id = event.id or self._last_id
         await self._subscriber.on_event(event)
+
+    def _note_progress(self) -> None:
+        self._stale_in_a_row = 0
+        self._progress_at = now()
 
 
 def _watch_error(endpoint: Endpoint, reason: str) -> UnavailableError:

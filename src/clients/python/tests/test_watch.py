@@ -1,10 +1,13 @@
 """Event streams, against mock nodes."""
 
+from collections.abc import Iterator
+
 import pytest
 from conftest import LONG, Connect, Mock, event, problem, until
 
 from kvorum import Entry, Kvorum, MirrorStatus, RejectedError, UnavailableError
 from kvorum._events import EventParser
+from kvorum._time import now
 
 TEXT = "Grüße \u0085 \u2028 \u2029 😀"
 
@@ -61,6 +64,27 @@ def test_a_watch_that_cannot_begin_fails(mock: Mock) -> None:
     node.end()
     with Kvorum(node.url) as kv, pytest.raises(UnavailableError):
         kv.watch(timeout=0.2)
+
+
+def test_a_watch_waits_at_a_node_for_as_long_as_it_reports_progress(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    seconds = [0.0]
+
+    def parse_slowly(parser: EventParser, chunk: bytes) -> Iterator[object]:
+        for parsed in parse(parser, chunk):
+            seconds[0] += LONG / 3
+            yield parsed
+
+    parse = EventParser.add
+    monkeypatch.setattr(EventParser, "add", parse_slowly)
+    monkeypatch.setattr("kvorum._stream.now", lambda: now() + seconds[0])
+    node = mock()
+    slow = [event("stale", problem(503, "overloaded")), event("loading", {"keys": 1})]
+    node.send(*slow * 7, event("synced", id="1"), put("a"))
+    with Kvorum(node.url, timeout=LONG) as kv, kv.watch(all_events=True) as watch:
+        assert [next(watch).type, next(watch).type] == ["synced", "put"]
+    assert len(node.watches) == 1
 
 
 def test_a_mirror_leaves_a_frozen_node_and_drops_the_keys_that_a_resync_does_not_name(

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,6 +69,9 @@ public final class KvMirror implements AutoCloseable {
     /** Whether an optional mirror's timeout has passed, so that an outage makes it ready. */
     private volatile boolean waitedEnough;
 
+    /** Whether a node has reported progress with loading the keys since an optional mirror's timeout last began. */
+    private final AtomicBoolean hasProgressed = new AtomicBoolean();
+
     /**
      * During a resync, the keys that it has not delivered yet; otherwise null. Like {@link #bytes}, this is confined to
      * the thread that applies events.
@@ -105,15 +109,24 @@ public final class KvMirror implements AutoCloseable {
 
     /** Makes the mirror optional, by limiting the wait for {@link #ready()}. */
     KvMirror limitWait(Vertx vertx, WatchOptions options, Duration defaultTimeout) {
-        Duration timeout = Objects.requireNonNullElse(options.timeout(), defaultTimeout);
-        long timer = vertx.setTimer(timeout.toMillis(), due -> stopWaiting());
-        ready().onComplete(ended -> vertx.cancelTimer(timer));
+        waitUntilStalled(vertx, Objects.requireNonNullElse(options.timeout(), defaultTimeout));
         return this;
     }
 
-    void stopWaiting() {
-        waitedEnough = true;
+    private void waitUntilStalled(Vertx vertx, Duration timeout) {
+        long timer = vertx.setTimer(timeout.toMillis(), due -> {
+            if (!timedOut()) {
+                waitUntilStalled(vertx, timeout);
+            }
+        });
+        ready().onComplete(ended -> vertx.cancelTimer(timer));
+    }
+
+    /** Ends the wait when the timeout has passed, unless a node has reported progress meanwhile. Returns whether it did. */
+    boolean timedOut() {
+        waitedEnough = !hasProgressed.getAndSet(false);
         startWithoutKeysIfDue();
+        return waitedEnough;
     }
 
     private void startWithoutKeysIfDue() {
@@ -210,6 +223,10 @@ public final class KvMirror implements AutoCloseable {
     /** Applies an event. Calls must not overlap with each other or with {@link #end}. */
     void apply(WatchEvent event) {
         if (status.state() == State.ENDED) {
+            return;
+        }
+        if (WatchAnswers.isProgress(event)) {
+            hasProgressed.set(true);
             return;
         }
         if (event.type() != WatchEvent.Type.STALE) {

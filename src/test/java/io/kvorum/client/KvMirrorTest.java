@@ -241,7 +241,7 @@ class KvMirrorTest {
     @Test
     void a_refusal_before_the_mirror_is_ready_ends_it_even_if_it_is_optional() {
         hear("resync");
-        mirror.stopWaiting();
+        mirror.timedOut();
         refuse(FailureCode.FORBIDDEN);
 
         assertThat(awaitFailure(mirror.ready(), RejectedException.class).code()).contains(FailureCode.FORBIDDEN);
@@ -260,7 +260,7 @@ class KvMirrorTest {
     @Test
     void an_optional_mirror_is_ready_during_an_outage_and_reports_its_first_keys_as_changes() {
         hear("stale");
-        mirror.stopWaiting();
+        mirror.timedOut();
         assertThat(mirror.ready().succeeded()).isTrue();
         assertThat(mirror.isCurrent()).isFalse();
 
@@ -270,9 +270,20 @@ class KvMirrorTest {
     }
 
     @Test
+    void an_optional_mirror_waits_while_the_node_reports_progress() {
+        hear("loading", "stale");
+        assertThat(mirror.timedOut()).isFalse();
+        hear("stale");
+        assertThat(mirror.ready().isComplete()).isFalse();
+
+        assertThat(mirror.timedOut()).isTrue();
+        assertThat(mirror.ready().succeeded()).isTrue();
+    }
+
+    @Test
     void an_optional_mirror_waits_for_a_long_load_until_that_breaks() {
         hear("resync", "put a 1");
-        mirror.stopWaiting();
+        mirror.timedOut();
         assertThat(mirror.ready().isComplete()).isFalse();
         hear("stale");
         assertThat(mirror.ready().succeeded()).isTrue();

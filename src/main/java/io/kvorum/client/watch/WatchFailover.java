@@ -12,6 +12,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
@@ -24,10 +25,7 @@ import java.util.concurrent.ThreadLocalRandom;
 public final class WatchFailover {
     private static final Backoff PAUSES =
             new Backoff(100, 5_000, () -> ThreadLocalRandom.current().nextLong());
-    /**
-     * After this many {@code STALE} events in a row, or half a minute, the watch tries another node. A node may need
-     * some of that time to load a large prefix.
-     */
+    /** After this many {@code STALE} events in a row, or half a minute without progress, the watch tries another node. */
     private static final int MAX_STALE_IN_A_ROW = 6;
 
     private static final Set<Integer> REFUSALS = Set.of(
@@ -43,13 +41,15 @@ public final class WatchFailover {
     /** Null while the watch is not connected to a node. */
     private WatchTransport.Connection connection;
 
+    /** When the timeout began, which restarts whenever a node reports progress. */
     private long startNanos;
+
     private int rounds;
     private int staleInARow;
     private long pauseTimer = -1;
     private boolean begun;
-    /** Whether a refusal becomes a {@code STALE} event, instead of ending the watch. */
-    private boolean outlastsRefusals;
+    /** See {@link #outlastingRefusals}. */
+    private boolean feedsMirror;
 
     private boolean tokenRenewed;
     private boolean closed;
@@ -72,9 +72,12 @@ public final class WatchFailover {
         return failover;
     }
 
-    /** Makes the failover keep reconnecting after a {@link #isRefusal refusal}, for a mirror. */
+    /**
+     * Makes the failover keep reconnecting after a {@link #isRefusal refusal}, which becomes a {@code STALE} event. It also
+     * passes on the node's {@link WatchAnswers#isProgress progress}.
+     */
     public WatchFailover outlastingRefusals() {
-        outlastsRefusals = true;
+        feedsMirror = true;
         return this;
     }
 
@@ -129,11 +132,18 @@ public final class WatchFailover {
     }
 
     private List<WatchEvent> noted(List<WatchEvent> events) {
+        List<WatchEvent> passed = new ArrayList<>(events.size());
         for (WatchEvent event : events) {
+            if (feedsMirror || !WatchAnswers.isProgress(event)) {
+                passed.add(event);
+            }
             if (event.id() != null) {
                 options = options.since(event.id());
             }
-            if (event.type() == WatchEvent.Type.STALE) {
+            if (WatchAnswers.isProgress(event)) {
+                staleInARow = 0;
+                startNanos = ClientClock.nanoTime();
+            } else if (event.type() == WatchEvent.Type.STALE) {
                 staleInARow++;
                 problem = event.problem();
             } else {
@@ -148,7 +158,7 @@ public final class WatchFailover {
         if (staleInARow >= MAX_STALE_IN_A_ROW) {
             disconnect();
         }
-        return events;
+        return passed;
     }
 
     private Future<List<WatchEvent>> broken(Throwable cause) {
@@ -156,7 +166,7 @@ public final class WatchFailover {
         if (closed || !(cause instanceof KvClientException failure)) {
             return Future.failedFuture(cause);
         }
-        if (outlastsRefusals && isRefusal(failure)) {
+        if (feedsMirror && isRefusal(failure)) {
             problem = renewsToken(failure) ? WatchAnswers.passing(failure.detail(), failure) : failure;
             return Future.succeededFuture(List.of(WatchAnswers.stale(problem)));
         }

@@ -27,6 +27,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.junit5.VertxExtension;
 import java.nio.file.Path;
@@ -149,6 +150,19 @@ class HttpWatchTest {
         }
         call.awaitHangUp();
         assertThat(second.next().uri()).isEqualTo(call.uri());
+    }
+
+    @Test
+    void a_node_that_reports_progress_is_kept_and_the_reports_are_not_shown() {
+        HeardEvents heard = watch(APP);
+        Call call = first.next();
+        for (int i = 0; i < 7; i++) {
+            call.stale(FailureCode.OVERLOADED).event("loading", JsonObject.of("keys", i));
+            heard.expect("STALE");
+        }
+        call.synced("1");
+        heard.expect("SYNCED");
+        assertThat(second.isIdle()).isTrue();
     }
 
     @Test
