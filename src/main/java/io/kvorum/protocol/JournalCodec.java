@@ -1,6 +1,7 @@
 package io.kvorum.protocol;
 
 import io.kvorum.replication.watch.JournalMessages.Answer;
+import io.kvorum.replication.watch.JournalMessages.Detail;
 import io.kvorum.replication.watch.JournalMessages.Notice;
 import io.kvorum.replication.watch.JournalMessages.Poll;
 import io.kvorum.replication.watch.JournalMessages.Polled;
@@ -16,10 +17,14 @@ import io.kvorum.replication.watch.JournalMessages.Sweep;
 import io.kvorum.replication.watch.JournalMessages.Swept;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.storage.journal.KeyFilter;
+import io.kvorum.version.MalformedRecordException;
+import io.kvorum.version.Record;
+import io.kvorum.version.RecordCodec;
 import io.kvorum.version.RecordDigest;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.function.Function;
 
@@ -52,7 +57,13 @@ final class JournalCodec {
                     poll.waitMillis());
         }
         if (request instanceof Sweep sweep) {
-            return withOptional(JsonObject.of("prefix", sweep.prefix()), "after", sweep.after())
+            JsonObject json = withOptional(JsonObject.of("prefix", sweep.prefix()), "after", sweep.after());
+            return withOptional(
+                            json,
+                            "detail",
+                            sweep.detail() == Detail.FINGERPRINTS
+                                    ? null
+                                    : sweep.detail().name())
                     .put("nowMillis", sweep.nowMillis());
         }
         Replay replay = (Replay) request;
@@ -98,6 +109,10 @@ final class JournalCodec {
         if (digest == null) {
             return json;
         }
+        if (notice.record() != null) {
+            json.put(
+                    "record", Base64.getEncoder().encodeToString(notice.record().line()));
+        }
         JsonObject bits = JsonObject.of("high", digest.high(), "low", digest.low());
         // The digest of a reserved record has its own name, because it counts only by the rules of Paxos.
         return notice.isReserved()
@@ -137,8 +152,12 @@ final class JournalCodec {
     }
 
     static Sweep sweep(JsonObject json) {
+        String detail = optional(json, "detail", String.class);
         return new Sweep(
-                field(json, "prefix", String.class), optional(json, "after", String.class), number(json, "nowMillis"));
+                field(json, "prefix", String.class),
+                optional(json, "after", String.class),
+                number(json, "nowMillis"),
+                detail == null ? Detail.FINGERPRINTS : Detail.valueOf(detail));
     }
 
     static Replay replay(JsonObject json) {
@@ -188,13 +207,28 @@ final class JournalCodec {
         return list(json, "notices", JsonObject.class, notice -> {
             JsonObject vote = optional(notice, "vote", JsonObject.class);
             JsonObject digest = vote == null ? optional(notice, "digest", JsonObject.class) : vote;
+            String key = field(notice, "key", String.class);
+            String line = optional(notice, "record", String.class);
             return new Notice(
-                    field(notice, "key", String.class),
+                    key,
                     number(notice, "fingerprint"),
                     digest == null ? null : new RecordDigest(number(digest, "high"), number(digest, "low")),
                     vote != null,
-                    vote == null ? null : field(vote, "voterList", String.class));
+                    vote == null ? null : field(vote, "voterList", String.class),
+                    line == null ? null : record(key, line));
         });
+    }
+
+    private static Record record(String key, String base64) {
+        try {
+            Record record = RecordCodec.decode(Base64.getDecoder().decode(base64));
+            if (!record.key().equals(key)) {
+                throw new IllegalArgumentException("a notice has the record of another key");
+            }
+            return record;
+        } catch (MalformedRecordException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
     }
 
     private static KeyFilter filter(JsonObject json) {

@@ -28,6 +28,13 @@ public sealed interface WatchEvent {
     /** The follower has been told of every write that was acknowledged before the node began to check that. */
     record Synced(String id) implements WatchEvent {}
 
+    /**
+     * The node has got further with loading the keys, so the follower should keep waiting for its first event.
+     *
+     * @param keys how many keys it has found so far
+     */
+    record Loading(int keys) implements WatchEvent {}
+
     /** A transient failure prevents the node from sending {@link Synced}. */
     record Stale(KvorumException cause) implements WatchEvent {}
 

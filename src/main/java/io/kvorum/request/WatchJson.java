@@ -12,6 +12,7 @@ import io.kvorum.json.JsonLines;
  * delete, expire  {"key"}
  * resync          {}
  * synced          {"id"}
+ * loading         {"keys"}
  * stale, error    a problem, as {@link ProblemJson} writes it
  * </pre>
  *
@@ -35,6 +36,9 @@ public record WatchJson(String name, byte[] data) {
         }
         if (event instanceof WatchEvent.Synced synced) {
             return new WatchJson("synced", member("id", synced.id()));
+        }
+        if (event instanceof WatchEvent.Loading loading) {
+            return new WatchJson("loading", JsonBytes.line(json -> json.writeNumberField("keys", loading.keys())));
         }
         if (event instanceof WatchEvent.Stale stale) {
             return problem("stale", stale.cause());

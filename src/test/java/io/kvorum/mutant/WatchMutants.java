@@ -10,10 +10,13 @@ final class WatchMutants {
     private static final String SUBSCRIPTION = "replication/watch/Subscription.java";
     private static final String VIEW = "replication/watch/View.java";
     private static final String DIRTY = "replication/watch/DirtyKey.java";
+    private static final String RULES = "replication/watch/NoticeRules.java";
+    private static final String LOAD = "replication/watch/InitialLoad.java";
     private static final String FOLLOWER = "replication/watch/Follower.java";
     private static final String RESUMPTION = "replication/watch/Resumption.java";
     private static final String SCHEDULES = "sim.watch.WatchSchedulesTest#";
     private static final String RESERVED = "sim.watch.ReservedKeySchedulesTest#";
+    private static final String LOADS = "sim.watch.LoadSchedulesTest#";
     private static final String EVENTS = "sim.watch.WatchEventsTest#";
     private static final String SCOPE = "replication/watch/WatchScope.java";
     private static final String KEY_MEMBERS = "filter.exact() ? layout.replicas(filter.prefix()) : layout.nodes()";
@@ -85,7 +88,7 @@ final class WatchMutants {
                     .in(READ_PATH, "true, observer);", "false, observer);")
                     .caughtByTest(SCHEDULES + "partly_accepted_write_is_not_delivered", "a round must stop half way"),
             Mutant.of("local-read-before-w", "A view shows its node's record before W replicas have announced it.")
-                    .in(VIEW, "Math.max(layout.spec().w(), layout.spec().monotonicR())", "layout.spec().monotonicR()")
+                    .in(RULES, "Math.max(spec.w(), spec.monotonicR())", "spec.monotonicR()")
                     .caughtByTest(
                             SCHEDULES + "own_record_is_sent_only_when_w_replicas_have_announced_it",
                             "a copy must be late"),
@@ -100,7 +103,7 @@ final class WatchMutants {
                             SCHEDULES + "notice_from_a_member_that_missed_the_last_barrier_still_requires_a_read",
                             "a member must be polled but miss a barrier"),
             Mutant.of("local-read-of-reserved-key", "A view takes copies of a reserved record for votes.")
-                    .in(MEMBER, "held.isReserved()", "false")
+                    .in(MEMBER, "heldOrNull.isReserved()", "false")
                     .caughtByTest(
                             RESERVED + "copies_at_replicas_without_a_vote_are_not_delivered",
                             "the voters must lag behind the members"),
@@ -113,15 +116,40 @@ final class WatchMutants {
                             "sim.WatchSimulationTest#events_are_monotonic_synced_is_accurate_and_mirrors_converge",
                             NEEDS_FOLLOWER),
             Mutant.of("local-read-below-promise", "A view shows a reserved record that is older than its promise.")
-                    .in(DIRTY, "state.promised().compareTo(state.maxTimestamp()) > 0", "false")
+                    .in(RULES, "state.promised().compareTo(state.maxTimestamp()) > 0", "false")
                     .caughtByTest(
                             RESERVED + "copies_below_a_promise_are_not_delivered_without_a_round",
                             "a transfer must cross a round"),
             Mutant.of("local-read-expires-reserved-key", "A view reports a reserved key's expiry without a round.")
-                    .in(DIRTY, "ReservedKeys.holdsExpiredValue(state, nowMillis)", "false")
+                    .in(RULES, "ReservedKeys.holdsExpiredValue(state, nowMillis)", "false")
                     .caughtByTest(
                             RESERVED + "value_that_arrives_expired_is_not_reported_gone_without_a_round",
                             "the value must end before its notices arrive"),
+            Mutant.of("load-ignores-digests", "A new view counts replicas that list different records as agreeing.")
+                    .in(LOAD, "!tally.digest().equals(notice.digest()) || ", "")
+                    .caughtByTest(
+                            LOADS + "own_record_is_not_sent_if_the_other_replicas_list_a_later_one",
+                            "the serving node must be stale"),
+            Mutant.of("load-keeps-unproven-keys", "A new view sends records that fewer than W replicas have listed.")
+                    .in("replication/watch/SyncBarrier.java", "view.load().end();", "")
+                    .caughtByTest(
+                            LOADS + "record_that_fewer_than_w_replicas_have_listed_is_repaired_before_it_is_sent",
+                            "a barrier must need fewer replicas than a write"),
+            Mutant.of("load-ignores-earlier-sweeps", "A new view takes a key that a replica's sweep has passed over.")
+                    .in(LOAD, "if (hasAnySwept(replicas, key)) {", "if (false) {")
+                    .caughtByTest(
+                            LOADS + "tombstone_is_found_on_a_replica_whose_sweep_was_the_first",
+                            "only one replica may have the delete"),
+            Mutant.of("load-ignores-absence", "A missing key is no news to a new view that still awaits its record.")
+                    .in(VIEW, "load.isUnproven(key) || ", "")
+                    .caughtByTest(
+                            LOADS + "tombstone_is_found_on_a_replica_that_is_swept_before_the_record_has_arrived",
+                            "the own disk must be slower than two sweeps"),
+            Mutant.of("load-trusts-overtaken-page", "A new view takes a key from a page that a delete has overtaken.")
+                    .in(SUBSCRIPTION, "if (overtaking.contains(notice.key())) {", "if (false) {")
+                    .caughtByTest(
+                            LOADS + "delete_whose_notice_overtakes_the_pages_that_list_the_key_is_found",
+                            "a page must be slower than a poll"),
             Mutant.of("reads-of-a-key-overlap", "A view begins a read of a key while another one runs.")
                     .in(DIRTY, "if (isRunning() || isQueued) {", "if (isQueued) {")
                     .caughtByTest(

@@ -7,6 +7,7 @@ import io.kvorum.bus.CoordinatorMessages.AskJournal;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.protocol.PeerCallHandler.ViaBus;
+import io.kvorum.replication.watch.JournalMessages.Detail;
 import io.kvorum.replication.watch.JournalMessages.Notice;
 import io.kvorum.replication.watch.JournalMessages.Poll;
 import io.kvorum.replication.watch.JournalMessages.Position;
@@ -17,8 +18,11 @@ import io.kvorum.replication.watch.JournalMessages.Subscribe;
 import io.kvorum.replication.watch.JournalMessages.Sweep;
 import io.kvorum.replication.watch.JournalMessages.Swept;
 import io.kvorum.storage.journal.KeyFilter;
+import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.MalformedRecordException;
+import io.kvorum.version.Record;
 import io.kvorum.version.RecordDigest;
+import io.kvorum.version.Versioned;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -29,7 +33,7 @@ class WatchCallsTest {
     private static final List<Request> REQUESTS = List.of(
             new Subscribe("node1", List.of(FILTER), 5),
             new Poll("node1", 7, 8, 250),
-            new Sweep(FILTER.prefix(), null, 5),
+            new Sweep(FILTER.prefix(), null, 5, Detail.RECORDS),
             new Replay(FILTER, List.of(new Position(7, 8)), 4, 5));
 
     private static Request read(Request like, byte[] body) {
@@ -91,12 +95,23 @@ class WatchCallsTest {
 
     @Test
     void digest_of_a_reserved_record_is_hidden_from_older_builds() throws MalformedRecordException {
-        Notice vote = new Notice("k", 1, new RecordDigest(2, -3), true, "1.a");
+        Notice vote = new Notice("k", 1, new RecordDigest(2, -3), true, "1.a", null);
         Reply reply = new Reply(7, null, new Swept(List.of(vote), 3, null));
         String sent = JournalCodec.json(reply).encode();
 
         assertThat(sent).doesNotContain("digest");
         assertThat(swept(sent)).isEqualTo(reply);
+    }
+
+    @Test
+    void notice_may_have_the_record_of_its_own_key() throws MalformedRecordException {
+        Record record = Record.of("k", Versioned.empty().promising(HybridTimestamp.ofMillis(5)));
+        Notice notice = new Notice("k", 1, new RecordDigest(2, -3), false, null, record);
+        Reply reply = new Reply(7, null, new Swept(List.of(notice), 3, null));
+        String sent = JournalCodec.json(reply).encode();
+
+        assertThat(swept(sent)).isEqualTo(reply);
+        assertThatThrownBy(() -> swept(sent.replace("\"k\"", "\"other\""))).hasMessageContaining("another key");
     }
 
     @Test
@@ -109,6 +124,7 @@ class WatchCallsTest {
                 "{'journal':7,'answer':{'notices':[null],'position':3}}",
                 "{'journal':7,'answer':{'notices':[{'key':'k'}],'position':3}}",
                 "{'journal':7,'answer':{'notices':[{'key':'k','fingerprint':1,'digest':{}}],'position':3}}",
+                "{'journal':7,'answer':{'notices':[{'key':'k','fingerprint':1,'record':'e30='}],'position':3}}",
                 "{'journal':7,'held':'9-3','answer':{'notices':[],'position':3}}")) {
             assertThatThrownBy(() -> swept(body), "the body %s", body).isInstanceOf(MalformedRecordException.class);
         }

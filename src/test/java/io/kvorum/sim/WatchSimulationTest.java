@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Simulates watches under faults. Select seeds with {@code -Dwatch.*}; see {@link SeedTest}.
  *
- * <p>Four clients watch nested prefixes and single keys while pausing, disconnecting and changing nodes. Half the
- * clusters have a tiny {@code limits.watchBytes}. Every event is checked against acknowledged writes, streams must send
+ * <p>Four clients watch nested prefixes and single keys while pausing, disconnecting and changing nodes. Up to three
+ * more arrive during bursts of writes. Half the clusters have a tiny {@code limits.watchBytes}. Every event is checked against acknowledged writes, streams must send
  * an event at least every 5 seconds, and mirrors must converge.
  *
  * <p>About one cluster in twelve has 6 to 12 nodes, often in three zones. Up to a third of them, or a whole zone, die

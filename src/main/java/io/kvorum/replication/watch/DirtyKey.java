@@ -8,7 +8,6 @@ import io.kvorum.request.ReadAnswer;
 import io.kvorum.storage.journal.Fingerprint;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordDigest;
-import io.kvorum.version.ReservedKeys;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
@@ -29,9 +28,7 @@ import java.util.function.Predicate;
  * therefore makes the key dirty for all replicas, and each replica is cleared only by its own evidence: its last notice
  * matches the view, or its response to the read adds nothing to the result.
  *
- * <p>A read is <em>local</em> if a quorum's notices carry the digest of this node's own record. Those replicas have
- * then already supplied all that a read would ask of them, and need no repair. For a reserved key they must also
- * name this node's voter list. They are then a majority's votes on a Paxos read, and prove that the record was chosen.
+ * <p>A read is <em>local</em> if a quorum's notices carry the digest of this node's own record; see {@link NoticeRules}.
  */
 final class DirtyKey {
     private static final long FIRST_PAUSE_MILLIS = 20;
@@ -201,20 +198,9 @@ final class DirtyKey {
 
     private RecordDigest announcedBy(String node) {
         Heard heard = dirtyFor.get(node);
-        return heard == null || isOfOtherVoterList(heard) ? null : heard.digest();
-    }
-
-    private boolean isOfOtherVoterList(Heard heard) {
-        return heard.voterList() != null
-                && !heard.voterList().equals(context.cluster().voterList(held.key));
-    }
-
-    /**
-     * Whether a Paxos read would write this state back although a majority holds it. A later promise may belong to a
-     * round that has not seen the state, and a node with a slower clock could revive an expired value.
-     */
-    private static boolean needsRound(Versioned state, long nowMillis) {
-        return state.promised().compareTo(state.maxTimestamp()) > 0 || ReservedKeys.holdsExpiredValue(state, nowMillis);
+        return heard == null || NoticeRules.isOfOtherVoterList(held.key, heard.voterList(), context)
+                ? null
+                : heard.digest();
     }
 
     /**
@@ -249,7 +235,7 @@ final class DirtyKey {
     private void queue() {
         endPause();
         isQueued = true;
-        context.reads().add(view, this);
+        context.reads().add(view, this::begin);
     }
 
     /**
@@ -263,7 +249,7 @@ final class DirtyKey {
     }
 
     /** Begins the read if it is still due, and returns whether it did. */
-    boolean begin() {
+    private boolean begin() {
         isQueued = false;
         if (!isDue()) {
             advance();
@@ -310,17 +296,14 @@ final class DirtyKey {
                     return fromQuorum();
                 }
                 Versioned state = own.record().versioned();
-                long now = context.clock().wallMillis();
-                if (needsRound(state, now)) {
+                Versioned shown = NoticeRules.shown(state, context);
+                if (shown == null) {
                     return fromQuorum();
                 }
                 wasLocal = true;
                 silent.clear();
                 early.put(context.settings().self(), state);
-                // As in a quorum read, the merge resolves siblings that were written under another conflict policy.
-                return Future.succeededFuture(Versioned.empty()
-                        .merge(state, context.settings().policy())
-                        .shownAt(now));
+                return Future.succeededFuture(shown);
             });
         }
 

@@ -24,6 +24,9 @@ final class Follower {
      */
     static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(4_500);
 
+    /** The minimum time between two reports of a load's progress. It is well below the timeouts that clients use. */
+    private static final long PROGRESS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private static final int BATCH_BYTES = 64 * 1024;
     /** The overhead of an event in transit, in addition to its key and values. */
     private static final int EVENT_BYTES = 128;
@@ -56,6 +59,11 @@ final class Follower {
     private long syncedWith;
 
     private long signalledNanos;
+    /** The {@link InitialLoad#progress} when the follower was last woken. */
+    private long progress;
+    /** When the follower was last told of progress, or else arrived. */
+    private long progressNanos;
+
     private Promise<WatchEvents> waiting;
     /** The final event, once the stream is ending. */
     private WatchEvent end;
@@ -66,6 +74,8 @@ final class Follower {
         this.id = sinceOrNull;
         this.context = context;
         this.signalledNanos = context.clock().nanoTime();
+        this.progress = view.load().progress();
+        this.progressNanos = signalledNanos;
     }
 
     View view() {
@@ -150,6 +160,9 @@ final class Follower {
         }
         if (hasBegun && addChanges(batch)) {
             addSynced(batch);
+        }
+        if (!hasBegun) {
+            addProgress(batch);
         }
         if (isOverdue(context.clock().nanoTime())) {
             batch.signal(new WatchEvent.Stale(whyStale()));
@@ -237,6 +250,17 @@ final class Follower {
             next.limit(VALUES_READ_AHEAD)
                     .filter(key -> key != null && key.hasValue() && key.putWithValues == null)
                     .forEach(view::readValues);
+        }
+    }
+
+    /** Progress does not count as a signal, because clients that ignore it still expect {@code stale}. */
+    private void addProgress(Batch batch) {
+        long now = context.clock().nanoTime();
+        boolean hasProgressed = view.load().progress() > progress;
+        progress = view.load().progress();
+        if (hasProgressed && now - progressNanos >= PROGRESS_NANOS) {
+            progressNanos = now;
+            batch.events.add(new WatchEvent.Loading(view.keys().size()));
         }
     }
 

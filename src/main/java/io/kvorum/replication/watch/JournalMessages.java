@@ -2,6 +2,7 @@ package io.kvorum.replication.watch;
 
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.storage.journal.KeyFilter;
+import io.kvorum.version.Record;
 import io.kvorum.version.RecordDigest;
 import java.util.List;
 import java.util.Objects;
@@ -15,7 +16,12 @@ public final class JournalMessages {
     public sealed interface Request {}
 
     /** A journal's response. Each type of response belongs to one type of request. */
-    public sealed interface Answer {}
+    public sealed interface Answer {
+        /** Gives each notice of a reserved key its voter list, or drops its digest if the function returns null. */
+        default Answer withVoterLists(UnaryOperator<String> listOfKey) {
+            return this;
+        }
+    }
 
     /**
      * A response, together with the journal that gave it.
@@ -39,8 +45,10 @@ public final class JournalMessages {
      *     a mere copy of such a record is no Paxos vote
      * @param voterList the list under which the member had a vote on the reserved key while it read the record. Null
      *     if it had none, and for plain keys
+     * @param record the record that has the digest. Null unless a sweep has requested {@link Detail#RECORDS}
      */
-    public record Notice(String key, long fingerprint, RecordDigest digest, boolean isReserved, String voterList) {
+    public record Notice(
+            String key, long fingerprint, RecordDigest digest, boolean isReserved, String voterList, Record record) {
         public Notice {
             Objects.requireNonNull(key, "key");
         }
@@ -52,14 +60,20 @@ public final class JournalMessages {
 
         /** Creates a notice of a plain key. */
         public Notice(String key, long fingerprint, RecordDigest digest) {
-            this(key, fingerprint, digest, false, null);
+            this(key, fingerprint, digest, false, null, null);
         }
 
         private Notice asVoteUnder(String listOrNull) {
             return listOrNull == null
                     ? new Notice(key, fingerprint)
-                    : new Notice(key, fingerprint, digest, true, listOrNull);
+                    : new Notice(key, fingerprint, digest, true, listOrNull, record);
         }
+    }
+
+    private static List<Notice> asVotes(List<Notice> notices, UnaryOperator<String> listOfKey) {
+        return notices.stream()
+                .map(notice -> notice.isReserved() ? notice.asVoteUnder(listOfKey.apply(notice.key())) : notice)
+                .toList();
     }
 
     /**
@@ -110,21 +124,26 @@ public final class JournalMessages {
             notices = List.copyOf(notices);
         }
 
-        /** Gives each notice of a reserved key its voter list, or drops its digest if the function returns null. */
+        @Override
         public Polled withVoterLists(UnaryOperator<String> listOfKey) {
-            List<Notice> votes = notices.stream()
-                    .map(notice -> notice.isReserved() ? notice.asVoteUnder(listOfKey.apply(notice.key())) : notice)
-                    .toList();
-            return new Polled(votes, position, next, droppedUpTo);
+            return new Polled(asVotes(notices, listOfKey), position, next, droppedUpTo);
         }
+    }
+
+    /** How much the notices of small records say. Each constant adds to the one before it. */
+    public enum Detail {
+        FINGERPRINTS,
+        DIGESTS,
+        RECORDS
     }
 
     /**
      * A request for the next keys of a prefix that have a value at the caller's time.
      *
      * @param after null for the first page
+     * @param detail a wish, since members of 0.10.0 send only fingerprints
      */
-    public record Sweep(String prefix, String after, long nowMillis) implements Request {
+    public record Sweep(String prefix, String after, long nowMillis, Detail detail) implements Request {
         public Sweep {
             Objects.requireNonNull(prefix, "prefix");
         }
@@ -138,6 +157,11 @@ public final class JournalMessages {
     public record Swept(List<Notice> notices, long position, String upTo) implements Answer {
         public Swept {
             notices = List.copyOf(notices);
+        }
+
+        @Override
+        public Swept withVoterLists(UnaryOperator<String> listOfKey) {
+            return new Swept(asVotes(notices, listOfKey), position, upTo);
         }
     }
 

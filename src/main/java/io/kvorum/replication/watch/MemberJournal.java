@@ -1,6 +1,7 @@
 package io.kvorum.replication.watch;
 
 import io.kvorum.replication.watch.JournalMessages.Answer;
+import io.kvorum.replication.watch.JournalMessages.Detail;
 import io.kvorum.replication.watch.JournalMessages.Notice;
 import io.kvorum.replication.watch.JournalMessages.Poll;
 import io.kvorum.replication.watch.JournalMessages.Polled;
@@ -19,6 +20,7 @@ import io.kvorum.storage.engine.StorageEngine;
 import io.kvorum.storage.journal.Fingerprint;
 import io.kvorum.storage.journal.Journal;
 import io.kvorum.storage.journal.KeyFilter;
+import io.kvorum.storage.table.ListedKey;
 import io.kvorum.storage.table.ListedPage;
 import io.kvorum.storage.table.StoredRecord;
 import io.kvorum.version.Record;
@@ -35,7 +37,7 @@ import java.util.TreeSet;
  * <p>The node that serves a watch must learn of every change to its keys, even if the write's coordinator has died. So it
  * asks the replicas, each of which numbers its durable changes in a {@link Journal}. The serving node <i>subscribes</i> to
  * keys, <i>sweeps</i> the store for their present state, and <i>polls</i> for the changes after a position. For a client
- * that resumes a watch, it has them <i>replayed</i>. Responses carry keys and hashes, but no values.
+ * that resumes a watch, it has them <i>replayed</i>. Responses carry keys and hashes. Only the sweeps of a new view carry records.
  *
  * <p>What the caller has learned is incomplete once this member restarts, or begins to serve more keys. The member then
  * begins a journal with a new name. Every reply carries the name, and a caller that sees it change sweeps again. Used on
@@ -73,11 +75,16 @@ public final class MemberJournal {
      */
     private record NamedJournal(Journal journal, long name, long generation) {}
 
-    public MemberJournal(StorageEngine engine, StoragePorts ports) {
+    /**
+     * Creates the member's side, which has no journal before its first request.
+     *
+     * @param pageKeys the maximum number of keys in a page of a sweep
+     */
+    public MemberJournal(StorageEngine engine, StoragePorts ports, int pageKeys) {
         this.engine = engine;
         this.ports = ports;
         this.polls = new WaitingPolls(ports.scheduler());
-        this.scans = new WatchScans(engine, ports.scheduler());
+        this.scans = new WatchScans(engine, ports.scheduler(), pageKeys);
     }
 
     /**
@@ -99,7 +106,7 @@ public final class MemberJournal {
             return changed(poll).map(woken -> reply(poll(poll)));
         }
         if (request instanceof Sweep sweep) {
-            return scans.list(sweep.prefix(), sweep.after(), sweep.nowMillis()).map(page -> reply(swept(page, sweep)));
+            return scans.sweep(sweep.prefix(), sweep.after(), sweep.nowMillis()).map(page -> reply(swept(page, sweep)));
         }
         return replay((Replay) request).map(this::reply);
     }
@@ -155,23 +162,35 @@ public final class MemberJournal {
         List<Notice> notices = new ArrayList<>(page.keys().size());
         long digestedBytes = 0;
         for (String key : page.keys()) {
-            StoredRecord held = digestedBytes < MAX_DIGESTED_BYTES ? engine.find(key) : null;
-            long fingerprint = engine.store().fingerprint(key, BEFORE_ALL_ENDS);
-            if (held != null && held.length() <= Record.SMALL_BYTES) {
-                digestedBytes += held.length();
-                notices.add(new Notice(key, fingerprint, held.digest(), held.isReserved(), null));
-            } else {
-                notices.add(new Notice(key, fingerprint));
-            }
+            StoredRecord held = digestedBytes < MAX_DIGESTED_BYTES ? findSmall(key) : null;
+            digestedBytes += held == null ? 0 : held.length();
+            notices.add(notice(key, BEFORE_ALL_ENDS, held, false));
         }
         return new Polled(notices, current.journal().position(), page.next(), page.droppedUpTo());
     }
 
     private Swept swept(ListedPage page, Sweep sweep) {
-        List<Notice> notices = page.keys().stream()
-                .map(listed -> new Notice(listed.key(), engine.store().fingerprint(listed.key(), sweep.nowMillis())))
-                .toList();
+        List<Notice> notices = new ArrayList<>(page.keys().size());
+        for (ListedKey listed : page.keys()) {
+            StoredRecord held = sweep.detail() == Detail.FINGERPRINTS ? null : findSmall(listed.key());
+            notices.add(notice(listed.key(), sweep.nowMillis(), held, sweep.detail() == Detail.RECORDS));
+        }
         return new Swept(notices, current.journal().position(), page.upTo());
+    }
+
+    /** The key's record; null if it has none, or one that is too large to hash for a notice. */
+    private StoredRecord findSmall(String key) {
+        StoredRecord held = engine.find(key);
+        return held != null && held.length() <= Record.SMALL_BYTES ? held : null;
+    }
+
+    private Notice notice(String key, long nowMillis, StoredRecord heldOrNull, boolean withRecord) {
+        long fingerprint = engine.store().fingerprint(key, nowMillis);
+        if (heldOrNull == null) {
+            return new Notice(key, fingerprint);
+        }
+        Record record = withRecord ? heldOrNull.record() : null;
+        return new Notice(key, fingerprint, heldOrNull.digest(), heldOrNull.isReserved(), null, record);
     }
 
     private Future<Replayed> replay(Replay request) {

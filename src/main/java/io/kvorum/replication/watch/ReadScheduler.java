@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Queue;
+import java.util.function.BooleanSupplier;
 
 /**
  * Starts the reads of dirty keys, a bounded number at a time. Views are served round-robin, so the initial reads of a
@@ -15,7 +16,7 @@ final class ReadScheduler {
     private static final int MAX_RUNNING = 128;
 
     private final Scheduler scheduler;
-    private final Map<View, Queue<DirtyKey>> waiting = new LinkedHashMap<>();
+    private final Map<View, Queue<BooleanSupplier>> waiting = new LinkedHashMap<>();
     private int running;
     private boolean scheduled;
 
@@ -23,10 +24,22 @@ final class ReadScheduler {
         this.scheduler = scheduler;
     }
 
-    /** Queues the key's read for its view's turn. */
-    void add(View view, DirtyKey key) {
-        waiting.computeIfAbsent(view, first -> new ArrayDeque<>()).add(key);
+    /**
+     * Queues a read for its view's turn.
+     *
+     * @param begin begins the read if it is still due, and returns whether it did
+     */
+    void add(View view, BooleanSupplier begin) {
+        waiting.computeIfAbsent(view, first -> new ArrayDeque<>()).add(begin);
         beginSoon();
+    }
+
+    /** Runs the task once all reads that the view has queued so far have begun. */
+    void afterQueued(View view, Runnable task) {
+        add(view, () -> {
+            task.run();
+            return false;
+        });
     }
 
     /** Drops the queued reads of a closed view. */
@@ -34,7 +47,7 @@ final class ReadScheduler {
         waiting.remove(view);
     }
 
-    /** Notes that a read started by {@link DirtyKey#begin} has ended. */
+    /** Notes that a read has ended. */
     void ended() {
         running--;
         beginSoon();
@@ -55,7 +68,7 @@ final class ReadScheduler {
         // The count is fixed up front, so that reads that end immediately cannot prolong this turn of the event loop.
         for (int room = MAX_RUNNING - running; room > 0 && !waiting.isEmpty(); room--) {
             running++;
-            if (!next().begin()) {
+            if (!next().getAsBoolean()) {
                 running--;
             }
         }
@@ -63,16 +76,17 @@ final class ReadScheduler {
         beginSoon();
     }
 
-    private DirtyKey next() {
-        Iterator<Map.Entry<View, Queue<DirtyKey>>> views = waiting.entrySet().iterator();
-        Map.Entry<View, Queue<DirtyKey>> first = views.next();
+    private BooleanSupplier next() {
+        Iterator<Map.Entry<View, Queue<BooleanSupplier>>> views =
+                waiting.entrySet().iterator();
+        Map.Entry<View, Queue<BooleanSupplier>> first = views.next();
         View view = first.getKey();
-        Queue<DirtyKey> keys = first.getValue();
+        Queue<BooleanSupplier> reads = first.getValue();
         views.remove();
-        DirtyKey key = keys.remove();
-        if (!keys.isEmpty()) {
-            waiting.put(view, keys);
+        BooleanSupplier read = reads.remove();
+        if (!reads.isEmpty()) {
+            waiting.put(view, reads);
         }
-        return key;
+        return read;
     }
 }

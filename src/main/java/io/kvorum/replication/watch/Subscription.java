@@ -1,5 +1,6 @@
 package io.kvorum.replication.watch;
 
+import io.kvorum.json.fast.Utf8;
 import io.kvorum.replication.watch.JournalFeed.Renewal;
 import io.kvorum.replication.watch.JournalMessages.Notice;
 import io.kvorum.replication.watch.JournalMessages.Reply;
@@ -31,6 +32,12 @@ final class Subscription {
     private KeyRanges held = KeyRanges.ALL;
     /** Numbers the sweeps, so that the pages of an abandoned sweep are dropped. */
     private int sweep;
+    /** The key up to which the running sweep has compared; null before its first page, and while none runs. */
+    private String sweptUpTo;
+    /** The furthest that any sweep of the member has got, short of its end. Starting over is no progress. */
+    private String furthest;
+    /** The keys that the member has announced since the awaited page was requested. */
+    private final Set<String> overtaking = new HashSet<>();
     /** Completes when the member has responded to the last renewal, or has failed to. */
     private Future<Renewal> lastRenewal = Future.succeededFuture();
 
@@ -91,6 +98,24 @@ final class Subscription {
         return isActive() && (held.equals(KeyRanges.ALL) || held.contains(key));
     }
 
+    /** Whether the member serves reads of all keys that it replicates. */
+    boolean holdsAll() {
+        return isActive() && held.equals(KeyRanges.ALL);
+    }
+
+    /** Whether the sweep has passed the key. */
+    boolean hasSwept(String key) {
+        return state == State.SWEPT || (sweptUpTo != null && Utf8.compare(key, sweptUpTo) <= 0);
+    }
+
+    /** Passes a notice from a poll to the view. */
+    void hear(Notice notice, long position) {
+        if (state == State.SWEEPING) {
+            overtaking.add(notice.key());
+        }
+        view.hear(node, notice, position);
+    }
+
     /** Renews the subscription, and starts a sweep if it was interrupted. */
     Future<Renewal> renew() {
         lastRenewal = feed.subscribe(view.filter()).andThen(renewal -> {
@@ -146,6 +171,8 @@ final class Subscription {
         boolean wasActive = isActive();
         state = State.NONE;
         sweep++;
+        sweptUpTo = null;
+        overtaking.clear();
         if (wasActive) {
             view.forget(node);
         }
@@ -155,8 +182,13 @@ final class Subscription {
         if (ofSweep != sweep || state != State.SWEEPING) {
             return;
         }
+        overtaking.clear();
         // Use this node's clock, or a value that has expired only by the member's clock would be missing from the view.
-        Sweep request = new Sweep(view.filter().prefix(), after, context.clock().wallMillis());
+        Sweep request = new Sweep(
+                view.filter().prefix(),
+                after,
+                context.clock().wallMillis(),
+                view.load().detail(node, after));
         feed.list(request)
                 .onComplete(
                         reply -> {
@@ -178,18 +210,38 @@ final class Subscription {
         Set<String> listed = new HashSet<>();
         for (Notice notice : page.notices()) {
             listed.add(notice.key());
-            view.hear(node, notice, page.position());
+            compare(notice, page.position());
         }
         for (String key : view.keys().between(after, page.upTo())) {
             if (!listed.contains(key)) {
-                view.hear(node, new Notice(key, Fingerprint.NO_VALUE), page.position());
+                compare(new Notice(key, Fingerprint.NO_VALUE), page.position());
             }
         }
-        if (page.upTo() == null) {
+        overtaking.clear();
+        sweptUpTo = page.upTo();
+        if (sweptUpTo == null) {
             state = State.SWEPT;
             view.swept();
-        } else {
-            page(sweep, page.upTo());
+            return;
+        }
+        if (furthest == null || Utf8.compare(sweptUpTo, furthest) > 0) {
+            furthest = sweptUpTo;
+            view.load().progressed();
+        }
+        // Pages are far cheaper than reads. Without this wait, all keys could be dirty at once, and a barrier that
+        // noted
+        // them would stall the event loop.
+        int ofSweep = sweep;
+        context.reads().afterQueued(view, () -> page(ofSweep, page.upTo()));
+    }
+
+    private void compare(Notice notice, long position) {
+        if (overtaking.contains(notice.key())) {
+            // The page may be older than that notice. A delete was no news, and is forgotten, if the view lacked the
+            // key.
+            view.read(notice.key());
+        } else if (!view.load().count(node, notice)) {
+            view.hear(node, notice, position);
         }
     }
 }

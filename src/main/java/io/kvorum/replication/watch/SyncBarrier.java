@@ -253,6 +253,7 @@ final class SyncBarrier {
     private void beginSettling(List<String> heard) {
         candidates.keySet().retainAll(heard);
         awaited.clear();
+        view.load().end();
         view.readExpired();
         notedAt = view.step();
         phase = Phase.SETTLING;

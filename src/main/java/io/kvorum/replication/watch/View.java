@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 
 /**
  * This node's copy of the state of the keys that match one filter, shared by all followers of that filter. Only reads
- * change a view.
+ * change a view, once its {@link InitialLoad} has ended.
  */
 final class View {
     /** The estimated heap usage of a view without keys, including its first few subscriptions. */
@@ -41,6 +41,7 @@ final class View {
     private final ViewKeys keys;
     private final Followers followers;
     private final SyncBarriers barriers;
+    private final InitialLoad load;
     private final Map<String, Subscription> subscriptions = new TreeMap<>();
     private final Map<String, DirtyKey> dirty = new LinkedHashMap<>();
     /** The members that have a subscription, in the order of the layout. */
@@ -64,6 +65,7 @@ final class View {
         this.keys = new ViewKeys(context.memory());
         this.followers = new Followers(this, context);
         this.barriers = new SyncBarriers(this, context);
+        this.load = new InitialLoad(this, context);
         subscribeTo(scope().members());
         context.memory().add(BYTES);
     }
@@ -82,6 +84,10 @@ final class View {
 
     SyncBarriers barriers() {
         return barriers;
+    }
+
+    InitialLoad load() {
+        return load;
     }
 
     boolean isOpen() {
@@ -133,11 +139,9 @@ final class View {
     }
 
     /**
-     * The replicas whose notices can replace their responses to a read of the key, and how many of them must agree. It
-     * takes W, so that every later read finds the record, and Q = max(R, N - W + 1), so that the record is no older
-     * than what a follower was shown before the last barrier. A member that did not count for that barrier is excluded,
-     * because it may have older notices in transit. There is no quorum while a barrier is running, because the barrier needs
-     * responses from replicas that announce nothing.
+     * The replicas whose notices can replace their responses to a read of the key, and how many of them must agree. A
+     * member that did not count for the last barrier is excluded, because it may have older notices in transit. There is
+     * no quorum while a barrier is running, because the barrier needs responses from replicas that announce nothing.
      *
      * @return null if this node is not one of those replicas, or there are too few of them
      */
@@ -153,7 +157,7 @@ final class View {
                 .map(Subscription::node)
                 .filter(barrier.holding()::containsKey)
                 .toList();
-        int required = Math.max(layout.spec().w(), layout.spec().monotonicR());
+        int required = NoticeRules.required(layout.spec());
         return current.contains(context.settings().self()) && current.size() >= required
                 ? new Quorum(current, required)
                 : null;
@@ -170,6 +174,7 @@ final class View {
      * were ignored under the old ring may matter under the new ring.
      */
     void membersChanged() {
+        load.end();
         barriers.cancel();
         subscribeTo(scope().members());
         requestBarrier();
@@ -210,7 +215,8 @@ final class View {
     /** Processes a member's notice. */
     void hear(String node, Notice notice, long position) {
         String key = notice.key();
-        boolean isNews = dirty.containsKey(key) || notice.fingerprint() != keys.fingerprint(key);
+        boolean isNews =
+                dirty.containsKey(key) || load.isUnproven(key) || notice.fingerprint() != keys.fingerprint(key);
         if (isNews && isOpen && replicas(key).contains(node)) {
             dirty(key).hear(node, notice, position);
         }
@@ -221,6 +227,7 @@ final class View {
     }
 
     private DirtyKey dirty(String key) {
+        load.doubt(key);
         return dirty.computeIfAbsent(key, first -> new DirtyKey(this, keys.reserve(key), context));
     }
 

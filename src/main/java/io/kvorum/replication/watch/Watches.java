@@ -40,7 +40,7 @@ public final class Watches implements Subsystem, TopologyListener {
      */
     private static final int TICKS_BETWEEN_BARRIERS = 7;
     /**
-     * How long an unused view of a prefix is kept. Building it costs a read per key, whereas views of single keys are
+     * How long an unused view of a prefix is kept. Building it lists all its keys, whereas views of single keys are
      * cheap and can be very numerous.
      */
     private static final long PREFIX_LINGER_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -279,7 +279,7 @@ public final class Watches implements Subsystem, TopologyListener {
                         continue;
                     }
                     if (subscription.follows(journal)) {
-                        view.hear(node, notice, polled.position());
+                        subscription.hear(notice, polled.position());
                     } else if (view.filter().exact()) {
                         // The notice has overtaken the response to the subscription, which describes an older state.
                         view.barriers().request();

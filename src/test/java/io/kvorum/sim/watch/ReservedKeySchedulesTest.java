@@ -7,6 +7,7 @@ import static io.kvorum.sim.watch.WatchedWrites.WriteSpec.PUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.StorageMessages;
+import io.kvorum.request.WatchRequest;
 import io.kvorum.sim.cluster.CallPattern;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.version.HybridTimestamp;
@@ -78,6 +79,21 @@ class ReservedKeySchedulesTest {
 
         script.release();
         assertThat(script.changes(follower, 100)).containsExactly("delete a/key");
+    }
+
+    @Test
+    void copies_below_a_promise_are_not_loaded_without_a_round() {
+        script.writeAll(1, KEY, PUT.conditionally());
+        Versioned state = script.node(1).storedState(KEY);
+        copyToAll(KEY, state.promising(HybridTimestamp.ofMillis(state.latest().millis() + 1)));
+        script.advance(STEP_MILLIS);
+        script.hold(READS);
+        SimFollower follower = script.newFollower(new WatchRequest(KEY, false, true, false, null));
+        follower.connect(script.node(1));
+        assertThat(script.changes(follower, 100)).isEmpty();
+
+        script.release();
+        assertThat(script.changes(follower, 100)).containsExactly("resync", "put a/key=1");
     }
 
     @Test

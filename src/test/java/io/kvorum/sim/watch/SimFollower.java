@@ -100,7 +100,7 @@ public final class SimFollower {
 
     /**
      * Returns the events since the last call, such as {@code put a/1=2} for the second write of {@code a/1}.
-     * Consecutive {@code synced} or {@code stale} events are collapsed into one.
+     * Consecutive {@code synced}, {@code loading} or {@code stale} events are collapsed into one.
      */
     public List<String> drainEvents() {
         List<String> drained = List.copyOf(received);
@@ -323,6 +323,8 @@ public final class SimFollower {
                 checker.onResync();
             } else if (event instanceof WatchEvent.Synced synced) {
                 onSynced(synced, polledNanos, isStrict);
+            } else if (event instanceof WatchEvent.Loading) {
+                recordEvent("loading");
             } else {
                 recordEvent(event instanceof WatchEvent.Stale ? "stale" : "error");
                 onFailure(

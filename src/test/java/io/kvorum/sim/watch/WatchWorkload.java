@@ -33,6 +33,9 @@ public final class WatchWorkload {
     private static final long SECOND = 1_000 * MILLI;
     private static final int BURSTS = 60;
     private static final int FOLLOWERS = 4;
+    /** The prefixes of the followers that arrive during a burst. No view of them exists yet, so writes race with its load. */
+    private static final List<String> LATE_PREFIXES = List.of("a", "a/b", "a/0");
+
     private static final long RECONNECT_NANOS = 150 * MILLI;
     /** Longer than the interval between two barriers, and than the longest backoff between two reads of a key. */
     private static final long QUIET_NANOS = 5 * SECOND;
@@ -84,20 +87,21 @@ public final class WatchWorkload {
                 ? cluster.nodes().get(random.nextInt(cluster.nodes().size()))
                 : null;
         for (int i = 0; i < FOLLOWERS; i++) {
-            followers.add(newFollower(i));
+            String prefix = i == 0 ? "a/" : oneOf("a/", "a/", "a/b/", "a/0", WatchedKeys.LOCK);
+            addFollower(prefix, !prefix.endsWith("/"));
         }
     }
 
-    private SimFollower newFollower(int number) {
-        String prefix = number == 0 ? "a/" : oneOf("a/", "a/", "a/b/", "a/0", WatchedKeys.LOCK);
-        WatchRequest request =
-                new WatchRequest(prefix, !prefix.endsWith("/"), random.nextInt(4) > 0, random.nextBoolean(), null);
+    private SimFollower addFollower(String prefix, boolean isExact) {
+        int number = followers.size();
+        WatchRequest request = new WatchRequest(prefix, isExact, random.nextInt(4) > 0, random.nextBoolean(), null);
         SimFollower follower = new SimFollower(cluster, writes, "follower" + number, request);
         // Half of the followers stay connected, because a reconnect would hide events that the old connection missed.
         follower.disconnectAfter(event -> number % 2 == 1 && !areFaultsStopped && chance(disconnectRate));
         if (plan.losesWrites()) {
             follower.expectLosses();
         }
+        followers.add(follower);
         return follower;
     }
 
@@ -179,7 +183,7 @@ public final class WatchWorkload {
     }
 
     /**
-     * Schedules a burst of writes to one key or to many. Meanwhile a follower may pause, or reconnect to another node.
+     * Schedules a burst of writes to one key or to many. Meanwhile a follower may arrive, pause, or reconnect to another node.
      */
     public void burst() {
         String key = randomKey();
@@ -195,6 +199,11 @@ public final class WatchWorkload {
         } else if (chance(0.1)) {
             follower.pause();
             schedule(random.nextLong(6 * SECOND), follower::resume);
+        }
+        int late = followers.size() - FOLLOWERS;
+        if (late < LATE_PREFIXES.size() && !plan.isShortOfMemory() && chance(hasManyKeys ? 0.3 : 0.02)) {
+            SimFollower arriving = addFollower(LATE_PREFIXES.get(late), false);
+            schedule(random.nextLong(nanos), () -> keepConnected(arriving));
         }
     }
 
