@@ -4300,6 +4300,8 @@ var Subscription = class {
   #rounds = 0;
   #consecutiveStale = 0;
   #hasRefreshedToken = false;
+  /** @type {(() => void) | undefined} */
+  #restartTimeout;
   /** @type {string | undefined} */
   #authorization;
   /** Aborts when the watch has ended. The reason is null if it or its client was closed. */
@@ -4353,10 +4355,15 @@ var Subscription = class {
       return void 0;
     }
   }
-  /** Returns the next event that is not stale. The watch fails if none comes in time. */
+  /** Returns the next event that is not stale. The watch fails if the nodes stall before that. */
   async nextWithinTimeout() {
     const timeout = this.options.timeout ?? this.#clientTimeout;
-    const cancelTimer = startTimer(timeout, () => this.stop(this.#lastProblem));
+    const start = () => startTimer(timeout, () => this.stop(this.#lastProblem));
+    let cancelTimer = start();
+    this.#restartTimeout = () => {
+      cancelTimer();
+      cancelTimer = start();
+    };
     try {
       while (true) {
         const event = await this.next();
@@ -4365,6 +4372,7 @@ var Subscription = class {
       }
     } finally {
       cancelTimer();
+      this.#restartTimeout = void 0;
     }
   }
   /** @returns {AsyncGenerator<WatchEvent, void>} */
@@ -4411,6 +4419,10 @@ var Subscription = class {
         const chunk = await this.#supervise(exchange, health, exchange.read());
         if (chunk === void 0) throw new ConnectionError("the node ended the stream");
         for (const parsed of parser.add(chunk)) {
+          if (parsed.name === "loading") {
+            this.#consecutiveStale = 0;
+            this.#restartTimeout?.();
+          }
           const event = toWatchEvent(parsed);
           if (event && this.#isWanted(event)) yield this.#record(event);
         }

@@ -23,7 +23,7 @@ export class Subscription {
     stop(error?: unknown): void;
     /** Returns the next event, or undefined once the watch was closed. */
     next(): Promise<WatchEvent | undefined>;
-    /** Returns the next event that is not stale. The watch fails if none comes in time. */
+    /** Returns the next event that is not stale. The watch fails if the nodes stall before that. */
     nextWithinTimeout(): Promise<({
         id?: string;
     } & {

@@ -1,5 +1,5 @@
 /**
- * Returns undefined for a type that this client does not know.
+ * Returns undefined for a type that applications do not see, or that this client does not know.
  * @param {ServerSentEvent} event
  * @returns {WatchEvent | undefined}
  */
@@ -18,7 +18,7 @@ export function openWatch(subscribe: () => Subscription): PendingWatch;
  * @property {boolean} [exact] watch one key instead of a prefix
  * @property {boolean} [allEvents] also yield each synced and stale event
  * @property {string} [since] resume after the event with this id
- * @property {number} [timeout] how long the watch may take to begin
+ * @property {number} [timeout] how long the watch may stall before it has begun
  * @property {AbortSignal} [signal] ends the watch with its reason
  */
 /** @typedef {{ entry?: undefined, value?: undefined }} NoValue */
@@ -97,7 +97,7 @@ export type WatchOptions = {
      */
     since?: string | undefined;
     /**
-     * how long the watch may take to begin
+     * how long the watch may stall before it has begun
      */
     timeout?: number | undefined;
     /**
