@@ -10,7 +10,8 @@ import { randomHex } from './bytes.js';
  */
 
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
-const MANY_DIGITS = /\d{16}/;
+/** A deeper value may be circular. */
+const MAX_PLAIN_DEPTH = 64;
 
 /** @param {string} literal */
 export function isBigInteger(literal) {
@@ -22,27 +23,63 @@ export function isBigInteger(literal) {
  * @returns {any}
  */
 export function parse(text) {
-  if (!MANY_DIGITS.test(text)) return JSON.parse(text);
-  return parseLiterals(text, { select: isBigInteger, revive: BigInt });
+  const document = JSON.parse(text);
+  return isPlain(document)
+    ? document
+    : parseLiterals(text, { select: isBigInteger, revive: BigInt });
+}
+
+/**
+ * Whether JSON's own functions are certain to get the value right. They are several times faster
+ * without a reviver or replacer.
+ * @param {any} value
+ */
+function isPlain(value, depth = 0) {
+  if (typeof value === 'number') return Math.abs(value) <= Number.MAX_SAFE_INTEGER;
+  if (typeof value === 'string' || typeof value === 'boolean' || value == null) return true;
+  const isArray = Array.isArray(value);
+  if (!isArray && Object.prototype.toString.call(value) !== '[object Object]') return false;
+  if (depth === MAX_PLAIN_DEPTH || typeof value.toJSON === 'function') return false;
+  for (const member of isArray ? value : Object.values(value)) {
+    if (!isPlain(member, depth + 1)) return false;
+  }
+  return true;
+}
+
+/**
+ * @param {unknown} value
+ * @returns {value is Record<string, unknown>}
+ */
+export function isContainer(value) {
+  return typeof value === 'object' && value !== null;
 }
 
 /**
  * Parses JSON, and lets the caller convert the number literals that it selects.
  * @param {string} text
  * @param {object} literals
- * @param {(literal: string) => boolean} [literals.select]
+ * @param {(literal: string) => boolean} literals.select
  * @param {(literal: string) => unknown} literals.revive
  * @returns {any}
  */
-export function parseLiterals(text, { select = () => true, revive }) {
+export function parseLiterals(text, { select, revive }) {
   const prefix = randomHex();
   const quoted = text.replace(STRING_OR_NUMBER, (token) =>
     !token.startsWith('"') && select(token) ? `"${prefix}${token}"` : token,
   );
-  return JSON.parse(quoted, (_name, value) => {
-    const isLiteral = typeof value === 'string' && value.startsWith(prefix);
-    return isLiteral ? revive(value.slice(prefix.length)) : value;
-  });
+  /**
+   * Does the work of a reviver in a fraction of its time.
+   * @param {unknown} value
+   */
+  function reviveAll(value) {
+    if (typeof value === 'string' && value.startsWith(prefix))
+      return revive(value.slice(prefix.length));
+    if (isContainer(value)) {
+      for (const name of Object.keys(value)) value[name] = reviveAll(value[name]);
+    }
+    return value;
+  }
+  return reviveAll(JSON.parse(quoted));
 }
 
 /**
@@ -50,6 +87,8 @@ export function parseLiterals(text, { select = () => true, revive }) {
  * @param {LiteralSource} [literalSource]
  */
 export function stringify(document, literalSource) {
+  if (!literalSource && document !== undefined && isPlain(document))
+    return JSON.stringify(document);
   let prefix = '';
   const text = JSON.stringify(document, function (name, value) {
     const literal = literalSource?.(this, name, value) ?? exactLiteral(value);

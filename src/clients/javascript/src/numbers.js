@@ -1,10 +1,11 @@
 // Keeps an update from changing the numbers that it only passes on. JavaScript would round
 // 1.123456789012345678, and turn 2.0 into what other languages read as an integer.
 
-import { isBigInteger, parseLiterals, stringify } from './json.js';
+import { isBigInteger, isContainer, parseLiterals, stringify } from './json.js';
 
 /** An application does not arrive at a number with this many digits by coincidence. */
 const DISTINCTIVE_DIGITS = 15;
+const VALUE = '"value":';
 
 /** @param {string} literal */
 function significantDigits(literal) {
@@ -12,11 +13,29 @@ function significantDigits(literal) {
 }
 
 /**
- * @param {unknown} value
- * @returns {value is Record<string, unknown>}
+ * Whether stringify() would write the literal as it is.
+ * @param {string} literal
  */
-function isContainer(value) {
-  return typeof value === 'object' && value !== null;
+function isCanonical(literal) {
+  const number = Number(literal);
+  return Math.abs(number) <= Number.MAX_SAFE_INTEGER && String(number) === literal;
+}
+
+/**
+ * Returns the value's JSON if it is stored in just that form. Most documents are, and then their
+ * numbers need no care.
+ * @param {unknown} value
+ * @param {string} response the node's response to the read
+ */
+export function stringifyIfExact(value, response) {
+  try {
+    const json = stringify(value);
+    const start = response.indexOf(VALUE) + VALUE.length;
+    return response.slice(start, start + json.length + 1) === `${json},` ? json : undefined;
+  } catch {
+    // A number such as 1e400 reads as Infinity.
+    return undefined;
+  }
 }
 
 /** One number of the stored document. */
@@ -38,9 +57,12 @@ class Literal {
   }
 }
 
-/** The number literals of a stored document. An instance writes one new document. */
+/**
+ * The number literals of a stored document. An instance writes one new document. It follows only
+ * the numbers that are somewhere in the document spelt otherwise than JavaScript would.
+ */
 export class StoredNumbers {
-  /** The stored document, with a Literal in place of each number. */
+  /** The stored document, with a Literal in place of each number that is followed. */
   #root;
   /**
    * For each object that the application was given, its counterpart below the root.
@@ -67,13 +89,15 @@ export class StoredNumbers {
    * @param {unknown} value the parsed value, before the application changes it
    */
   constructor(response, value) {
-    this.#root = parseLiterals(response, {
-      revive: (text) => (isBigInteger(text) ? BigInt(text) : new Literal(text)),
+    const stored = parseLiterals(response, {
+      select: (text) => !isCanonical(text),
+      revive: (text) => (isBigInteger(text) ? BigInt(text) : this.#follow(new Literal(text))),
     }).value;
-    this.#index(value, this.#root, { isInArray: false });
+    this.#root = this.#index(value, stored, false);
     for (const [number, literals] of this.#byValue) {
       const isLong = significantDigits(String(number)).length >= DISTINCTIVE_DIGITS;
-      if (isLong && areEqual(literals)) this.#distinctive.set(number, literals[0].text);
+      if (isLong && literals.length > 0 && areEqual(literals))
+        this.#distinctive.set(number, literals[0].text);
     }
   }
 
@@ -101,23 +125,32 @@ export class StoredNumbers {
     return json;
   }
 
+  /** @param {Literal} literal */
+  #follow(literal) {
+    this.#byValue.set(literal.value, []);
+    return literal;
+  }
+
   /**
+   * Returns the stored part, with a Literal for each number that is followed.
    * @param {unknown} value
    * @param {any} stored
-   * @param {{ isInArray: boolean }} position
+   * @param {boolean} isInArray
+   * @returns {unknown}
    */
-  #index(value, stored, { isInArray }) {
+  #index(value, stored, isInArray) {
+    if (typeof stored === 'number' && this.#byValue.has(stored))
+      return this.#index(value, new Literal(String(stored)), isInArray);
     if (stored instanceof Literal) {
       stored.isInArray = isInArray;
-      const literals = this.#byValue.get(stored.value) ?? [];
-      literals.push(stored);
-      this.#byValue.set(stored.value, literals);
+      this.#byValue.get(stored.value)?.push(stored);
     } else if (isContainer(value)) {
       this.#byIdentity.set(value, stored);
       for (const name of Object.keys(value)) {
-        this.#index(value[name], stored[name], { isInArray: isInArray || Array.isArray(value) });
+        stored[name] = this.#index(value[name], stored[name], isInArray || Array.isArray(value));
       }
     }
+    return stored;
   }
 
   /**
@@ -129,7 +162,7 @@ export class StoredNumbers {
     const isRoot = !this.#counterparts.has(holder);
     const stored = isRoot ? this.#root : this.#counterparts.get(holder)?.[name];
     if (isContainer(value)) this.#counterparts.set(value, this.#byIdentity.get(value) ?? stored);
-    if (typeof value !== 'number') return undefined;
+    if (typeof value !== 'number' || !this.#byValue.has(value)) return undefined;
     if (stored instanceof Literal && Object.is(stored.value, value)) {
       stored.foundBy = this.#byIdentity.has(holder) && !Array.isArray(holder) ? 'identity' : 'path';
       return stored.text;

@@ -2,7 +2,7 @@ import { asBytes } from './bytes.js';
 import { Deadline } from './deadline.js';
 import { encodeValue } from './entry.js';
 import { ConditionFailedError, UnavailableError } from './errors.js';
-import { StoredNumbers } from './numbers.js';
+import { stringifyIfExact, StoredNumbers } from './numbers.js';
 import { Operation, putEncoded } from './operations.js';
 import { backoff, Deferred, now, sleep, wait } from './time.js';
 
@@ -197,6 +197,7 @@ export class Update {
 /** A snapshot of the value that was read, because the function may change its argument. */
 class StoredValue {
   #numbers;
+  /** @type {import('./entry.js').EncodedValue} */
   #encoded;
 
   /**
@@ -207,8 +208,13 @@ class StoredValue {
     this.etag = etag;
     this.contentType = contentType;
     this.kind = kindOf(value);
-    this.#numbers = this.kind === 'json' ? new StoredNumbers(response, value) : undefined;
-    this.#encoded = this.#numbers ? { json: this.#numbers.original() } : encodeValue(value);
+    if (this.kind === 'json') {
+      const json = stringifyIfExact(value, response);
+      this.#numbers = json ? undefined : new StoredNumbers(response, value);
+      this.#encoded = { json: json ?? this.#numbers?.original() };
+    } else {
+      this.#encoded = encodeValue(value);
+    }
   }
 
   /** @param {unknown} value */

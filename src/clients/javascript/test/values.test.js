@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { runInNewContext } from 'node:vm';
 import { Kvorum } from 'kvorum';
+import { parse, stringify } from '../src/json.js';
 import { all, connect, mock } from './support.js';
 
 const LONG = '1.123456789012345678';
@@ -19,7 +20,7 @@ async function update(stored, change) {
   const kv = new Kvorum('localhost', {
     async fetch(_url, { body = '' }) {
       written = /"value":(.*)}/.exec(body)?.[1];
-      return new Response(`{"key":"k","etag":"e","timestamp":"1.0","value":${stored}}`);
+      return new Response(`{"key":"k","etag":"e","value":${stored},"timestamp":"1.0"}`);
     },
   });
   await kv.update('k', change).finally(() => kv.close());
@@ -70,6 +71,76 @@ test('an update is refused if it cannot tell which digits a moved number had', a
   await assert.rejects(
     update(`[${LONG}1,${LONG}2]`, (list) => list.slice(1)),
     /more digits/,
+  );
+});
+
+const SEED = 1;
+const AS_JAVASCRIPT_WRITES = ['0', '0.1', '1e-7', '1e+21', '0.30000000000000004', '-9007199254740993'];
+const SPELT_OTHERWISE = ['-0', '1.0', '0.10', '19.90', '1e400', '1E5', LONG];
+const OTHER_SCALARS = ['"19.90"', '"\\"value\\":1.50,"', '"12345678901234567890"', 'null', 'true'];
+
+/**
+ * @param {() => number} random
+ * @param {string[]} scalars
+ * @returns {string}
+ */
+function randomJson(random, scalars, depth = 3) {
+  if (depth === 0 || random() < 0.3) return scalars[Math.floor(random() * scalars.length)];
+  const names = ['value', '__proto__', 'toJSON'].filter(() => random() < 0.6);
+  const parts = names.map(() => randomJson(random, scalars, depth - 1));
+  if (random() < 0.5) return `[${parts}]`;
+  return `{${parts.map((part, index) => `"${names[index]}":${part}`)}}`;
+}
+
+test(`an update keeps the spelling of random documents (seed ${SEED})`, async () => {
+  let state = SEED;
+  const random = () => (state = (state * 48271) % 2147483647) / 2147483647;
+  for (let round = 0; round < 200; round++) {
+    const numbers = [...AS_JAVASCRIPT_WRITES, ...(round % 2 ? SPELT_OTHERWISE : [])];
+    const [a, b] = [0, 1].map(() => `{"n":${randomJson(random, [...numbers, ...OTHER_SCALARS])}}`);
+    const stored = `[${a},${random() < 0.3 ? ' ' : ''}${b}]`;
+    assert.equal(await update(stored, (old) => old), undefined);
+    assert.equal(await update(stored, (old) => (old.push(2.5), old)), `[${a},${b},2.5]`);
+    assert.equal(await update(stored, ([x, y]) => [y, x, y]), `[${b},${a},${b}]`);
+  }
+});
+
+test('an update keeps the last of duplicate members, and takes the deepest document', async () => {
+  assert.equal(await update('{"a":1.5,"a":1.50}', (old) => ({ ...old, b: 1 })), '{"a":1.50,"b":1}');
+  for (const number of ['1.5', '1.50', '12345678901234567890']) {
+    const deep = '['.repeat(499) + number + ']'.repeat(499);
+    assert.equal(await update(`[${deep}]`, (old) => [...old, 1]), `[${deep},1]`);
+  }
+});
+
+test('only integers beyond the safe range are read as bigints, wherever they are', () => {
+  const huge = '9'.repeat(400);
+  for (const [text, value] of [
+    ['9007199254740991', 2 ** 53 - 1],
+    ['9007199254740992', 2n ** 53n],
+    ['-9007199254740993', -(2n ** 53n) - 1n],
+    [huge, BigInt(huge)],
+    ['9007199254740992.0', 2 ** 53],
+    ['0.12345678901234567890', 0.12345678901234568],
+    ['1e400', Infinity],
+    ['-0', -0],
+    [`"${huge}"`, huge],
+  ]) {
+    assert.deepEqual(parse(String(text)), value);
+    assert.deepEqual(parse(`{"a":[1,{"b":0,"b":${text}}]}`), { a: [1, { b: value }] });
+  }
+});
+
+test('what JSON would change is refused or written exactly, wherever it is', () => {
+  /** @type {unknown[]} */
+  const circular = [];
+  circular.push(circular, circular);
+  for (const value of [NaN, -Infinity, new Map(), Uint8Array.of(1), { toJSON: () => NaN }, circular])
+    assert.throws(() => stringify({ a: [1, { b: value }] }), TypeError);
+  assert.throws(() => stringify(undefined), TypeError);
+  assert.equal(
+    stringify({ a: [2n ** 64n, 2 ** 53, new Date(0)], b: undefined }),
+    '{"a":[18446744073709551616,9.007199254740992e+15,"1970-01-01T00:00:00.000Z"]}',
   );
 });
 
