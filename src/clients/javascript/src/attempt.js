@@ -12,7 +12,7 @@ import {
   UnknownOutcomeError,
 } from './errors.js';
 import { Exchange } from './exchange.js';
-import { LineSplitter, parseDocument, toResult } from './responses.js';
+import { DETACHED_TYPE, documentOf, LineSplitter, parseDocument, toResult } from './responses.js';
 import { Deferred, now, wait } from './time.js';
 import { REFUSED_ID_CODES } from './writes.js';
 
@@ -31,7 +31,7 @@ import { REFUSED_ID_CODES } from './writes.js';
 
 const BATCH_HEADERS = {
   'Content-Type': 'application/x-ndjson',
-  Accept: 'application/x-ndjson',
+  Accept: `application/x-ndjson, ${DETACHED_TYPE}`,
   'X-Kvorum-Buffer': 'true',
 };
 /** The duration of a larger request says more about the network than about the node. */
@@ -261,8 +261,13 @@ export class Attempt {
       this.#failWithResponse(parseDocument(await this.#exchange.text()));
       return;
     }
-    if (calls.length === 1) this.#receiveLine(await this.#exchange.text(), 1);
-    else await this.#receiveLines(calls.length);
+    const isDetached = this.#exchange.contentType.startsWith(DETACHED_TYPE);
+    if (calls.length > 1 || isDetached) {
+      await this.#receiveLines(calls.length, isDetached);
+    } else {
+      const text = await this.#exchange.text();
+      this.#receiveLine({ text, document: parseDocument(text) }, 1);
+    }
     this.#failWithResponse(undefined);
   }
 
@@ -312,14 +317,15 @@ export class Attempt {
    * Reports results as they arrive, so that a slow item delays no other. The last result waits for
    * the end of the response, because its caller could not yet reuse the connection.
    * @param {number} count
+   * @param {boolean} isDetached
    */
-  async #receiveLines(count) {
+  async #receiveLines(count, isDetached) {
     const limit = this.#cluster.settings.maxAnswerBytes;
-    const splitter = new LineSplitter(limit);
+    const splitter = new LineSplitter({ limit, isDetached });
     let position = 0;
     let lastLine;
     while (true) {
-      const chunk = await this.#exchange.read();
+      const chunk = await this.#exchange.readBytes();
       if (chunk === undefined) break;
       for (const line of splitter.add(chunk)) {
         position++;
@@ -327,20 +333,18 @@ export class Attempt {
         else lastLine ??= line;
       }
     }
-    this.#receiveLine(lastLine ?? splitter.rest, count);
+    this.#receiveLine(lastLine ?? splitter.end(), count);
     if (splitter.hasDroppedLine) throw tooLargeError('A response', limit);
   }
 
   /**
-   * @param {string} line
+   * @param {import('./responses.js').Line} line
    * @param {number} position
    */
   #receiveLine(line, position) {
-    const document = parseDocument(line);
-    const item = document?.item ?? position;
+    const item = line.document?.item ?? position;
     for (const [index, call] of (this.#unanswered.get(item) ?? []).entries()) {
-      // Callers that share an item must not share a mutable value.
-      const result = toResult(call, index === 0 ? document : parseDocument(line), line);
+      const result = toResult(call, documentOf(line, { isFirst: index === 0 }), line.text);
       if (!result) return;
       call.wasAnswered = true;
       this.#report(call, result);

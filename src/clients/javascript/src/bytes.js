@@ -51,6 +51,16 @@ export function toUtf8(text) {
   return Buffer ? new Uint8Array(Buffer.from(text)) : new TextEncoder().encode(text);
 }
 
+/**
+ * Replaces what is not valid UTF-8 with U+FFFD, and keeps a byte order mark.
+ * @param {Uint8Array[]} chunks
+ */
+export function fromUtf8(chunks) {
+  if (Buffer) return Buffer.concat(chunks).toString();
+  const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+  return chunks.map((chunk) => decoder.decode(chunk, { stream: true })).join('') + decoder.decode();
+}
+
 /** @param {string} text */
 export function utf8Length(text) {
   return Buffer ? Buffer.byteLength(text) : toUtf8(text).length;

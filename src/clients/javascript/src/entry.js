@@ -1,6 +1,6 @@
 // Values in the form that nodes take, and in the form that applications get.
 
-import { asBytes, fromBase64, toBase64, toUtf8 } from './bytes.js';
+import { asBytes, fromBase64, fromUtf8, toBase64, toUtf8 } from './bytes.js';
 import { SiblingsError } from './errors.js';
 import { stringify } from './json.js';
 
@@ -21,8 +21,24 @@ export function encodeValue(value) {
 function decodeValue({ value, valueBase64, contentType }) {
   if (valueBase64 !== undefined) return fromBase64(valueBase64);
   // A node sends all bytes that are valid UTF-8 as a string.
-  const isBinary = contentType !== undefined && !/^text\//i.test(contentType);
-  return isBinary && typeof value === 'string' ? toUtf8(value) : value;
+  return typeof value === 'string' && !mayBeText(contentType) ? toUtf8(value) : value;
+}
+
+/**
+ * Returns a value that has followed its line, as the application would get it from within the line.
+ * @param {Uint8Array} bytes
+ * @param {Json} document
+ */
+export function readDetached(bytes, { contentType }) {
+  if (!mayBeText(contentType)) return bytes;
+  const text = fromUtf8([bytes]);
+  const isValid = !text.includes('\ufffd') || toBase64(toUtf8(text)) === toBase64(bytes);
+  return isValid ? text : bytes;
+}
+
+/** @param {string | undefined} contentType */
+function mayBeText(contentType) {
+  return contentType === undefined || /^text\//i.test(contentType);
 }
 
 /**

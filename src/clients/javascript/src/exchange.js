@@ -91,8 +91,14 @@ export class Exchange {
     return this.#request(path, request);
   }
 
-  /** Returns the next chunk of the body, or undefined at its end. */
+  /** Returns the next chunk of the body as text, or undefined at its end. */
   async read() {
+    const chunk = await this.readBytes();
+    return chunk && this.#response?.decode(chunk);
+  }
+
+  /** Returns the next chunk of the body, or undefined at its end. */
+  async readBytes() {
     try {
       const chunk = await this.#response?.read();
       this.activeAt = now();

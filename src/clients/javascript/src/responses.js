@@ -1,51 +1,122 @@
 // The lines of a batch's response, and what each means for its call.
 
+import { fromUtf8 } from './bytes.js';
+import { readDetached } from './entry.js';
 import { isProblem, nodeError } from './errors.js';
 import { parse } from './json.js';
 
 /** @import { Call, Result } from './call.js' */
 /** @import { Json } from './errors.js' */
 
-/** Splits NDJSON into lines. A line beyond the limit comes out empty, so that it fails alone. */
-export class LineSplitter {
-  /** The text after the last line break. */
-  rest = '';
-  hasDroppedLine = false;
-  #length = 0;
-  #limit;
+/**
+ * @typedef {object} Line
+ * @property {string} text
+ * @property {Json} [document] undefined unless the text is JSON
+ * @property {Uint8Array} [value] the bytes that have followed the line
+ */
 
-  /** @param {number} limit */
-  constructor(limit) {
+export const DETACHED_TYPE = 'application/vnd.kvorum.detached';
+const NEWLINE = 10;
+/** A shorter line is parsed whatever the limit, or the value behind it could pass for results. */
+const LONGEST_DETACHED_LINE = 1 << 20;
+
+/**
+ * Splits a response into lines. In the detached form, a line can have `bytes` in place of a large
+ * value, which then follows the line as it is. A result beyond the limit comes out empty, so that
+ * it fails alone.
+ */
+export class LineSplitter {
+  hasDroppedLine = false;
+  #limit;
+  #isDetached;
+  /**
+   * What has arrived of the current line.
+   * @type {Uint8Array[]}
+   */
+  #chunks = [];
+  /** Their size, which goes on counting once they are dropped. */
+  #length = 0;
+  /** @type {Line} */
+  #line = { text: '' };
+  /** How much of that line's value has yet to arrive. */
+  #missingBytes = 0;
+
+  /** @param {{ limit: number, isDetached: boolean }} options */
+  constructor({ limit, isDetached }) {
     this.#limit = limit;
+    this.#isDetached = isDetached;
   }
 
   /**
    * Returns the lines that the chunk completes.
-   * @param {string} chunk
+   * @param {Uint8Array} chunk
    */
   add(chunk) {
-    const [first, ...others] = chunk.split('\n');
     const lines = [];
-    this.#append(first);
-    for (const text of others) {
-      lines.push(this.rest);
-      this.rest = '';
-      this.#length = 0;
-      this.#append(text);
+    for (let start = 0; start < chunk.length;) {
+      const rest = chunk.subarray(start);
+      start += this.#missingBytes > 0 ? this.#addToValue(rest) : this.#addToLine(rest);
+      if (this.#length === 0 && this.#missingBytes === 0) lines.push(this.#line);
     }
     return lines;
   }
 
-  /** @param {string} text */
-  #append(text) {
-    this.#length += text.length;
-    if (this.#length > this.#limit) {
-      this.hasDroppedLine = true;
-      this.rest = '';
-    } else {
-      this.rest += text;
-    }
+  /** Returns what follows the last complete line. A truncated value makes it empty. */
+  end() {
+    this.#endLine();
+    return this.#missingBytes > 0 ? { text: '' } : this.#line;
   }
+
+  /**
+   * Returns how many of the bytes belong to the line.
+   * @param {Uint8Array} bytes
+   */
+  #addToLine(bytes) {
+    const length = bytes.indexOf(NEWLINE) + 1 || bytes.length;
+    this.#length += length;
+    if (this.#length > Math.max(this.#limit, LONGEST_DETACHED_LINE)) this.#chunks = [];
+    else this.#chunks.push(bytes.subarray(0, length));
+    if (bytes[length - 1] === NEWLINE) this.#endLine();
+    return length;
+  }
+
+  #endLine() {
+    const text = fromUtf8(this.#chunks);
+    const document = parseDocument(text);
+    if (this.#isDetached && document?.status === 200) this.#missingBytes = document.bytes ?? 0;
+    if (this.#length + this.#missingBytes > this.#limit) {
+      this.hasDroppedLine = true;
+      this.#line = { text: '' };
+    } else {
+      const value = this.#missingBytes > 0 ? new Uint8Array(this.#missingBytes) : undefined;
+      this.#line = { text, document, value };
+    }
+    this.#chunks = [];
+    this.#length = 0;
+  }
+
+  /**
+   * Returns how many of the bytes belong to the value.
+   * @param {Uint8Array} bytes
+   */
+  #addToValue(bytes) {
+    const part = bytes.subarray(0, this.#missingBytes);
+    const { value } = this.#line;
+    value?.set(part, value.length - this.#missingBytes);
+    this.#missingBytes -= part.length;
+    return part.length;
+  }
+}
+
+/**
+ * Returns a line's document for one of the calls that share it. They must not share a mutable value.
+ * @param {Line} line
+ * @param {{ isFirst: boolean }} call
+ */
+export function documentOf({ text, document, value }, { isFirst }) {
+  const own = isFirst ? document : parseDocument(text);
+  if (own && value) own.value = readDetached(isFirst ? value : value.slice(), own);
+  return own;
 }
 
 /**

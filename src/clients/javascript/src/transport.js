@@ -6,8 +6,9 @@
  * @typedef {object} HttpResponse
  * @property {number} status
  * @property {(name: string) => string | undefined} header takes a name in lower case
- * @property {() => Promise<string | undefined>} read returns the next chunk, or undefined at the
- *   end
+ * @property {() => Promise<Uint8Array | undefined>} read returns the next chunk, or undefined at
+ *   the end
+ * @property {(chunk: Uint8Array) => string} decode keeps a split character for the next chunk
  */
 
 /**
@@ -74,9 +75,7 @@ function toHttpResponse({ status, headers, body }) {
   return {
     status,
     header: (name) => headers.get(name) ?? undefined,
-    async read() {
-      const chunk = await reader?.read();
-      return chunk?.value && decoder.decode(chunk.value, { stream: true });
-    },
+    read: async () => (await reader?.read())?.value,
+    decode: (chunk) => decoder.decode(chunk, { stream: true }),
   };
 }

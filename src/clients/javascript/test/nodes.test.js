@@ -21,6 +21,24 @@ test('a value comes back with its type', async (t) => {
   assert.deepEqual([await kv.get(key), await kv.take(key)], [undefined, undefined]);
 });
 
+test('large values keep their types and metadata in a shared request', async (t) => {
+  const [kv, key] = [connect(t), newKey()];
+  const [text, binary] = ['\uFEFFé\n\uFFFD'.repeat(3000), new Uint8Array(100_000).fill(0xff).fill(10, 7, 9)];
+  const written = [
+    await kv.put(`${key}a`, text, { ttl: 60_000 }),
+    await kv.put(`${key}b`, binary, { contentType: 'text/csv' }),
+    await kv.put(`${key}c`, 'small'),
+    await kv.put(`${key}d`, new TextEncoder().encode(text)),
+    await kv.put(`${key}e`, [text]),
+    await kv.put(`${key}f`, binary),
+  ];
+  const read = await Promise.all([...written, written[5]].map((entry) => kv.getEntry(entry.key)));
+  /** @param {any} entry */
+  const facts = ({ value, etag, expires, contentType }) => [value, etag, expires, contentType];
+  assert.deepEqual(read.map(facts), [...written, written[5]].map(facts));
+  assert.notEqual(read[5]?.value.buffer, read[6]?.value.buffer);
+});
+
 test('any key works', async (t) => {
   const kv = connect(t);
   const keys = ['.', '..', 'a/../b', '/', '//x//', '100%', '%2E', 'a?b#c', 'a+b c', 'a\\b', 'Grüße 😀', 'line\nbreak\u2028', '\0'];

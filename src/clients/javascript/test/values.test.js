@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { runInNewContext } from 'node:vm';
 import { Kvorum } from 'kvorum';
 import { parse, stringify } from '../src/json.js';
+import { LineSplitter } from '../src/responses.js';
 import { all, connect, mock } from './support.js';
 
 const LONG = '1.123456789012345678';
@@ -142,6 +143,31 @@ test('what JSON would change is refused or written exactly, wherever it is', () 
     stringify({ a: [2n ** 64n, 2 ** 53, new Date(0)], b: undefined }),
     '{"a":[18446744073709551616,9.007199254740992e+15,"1970-01-01T00:00:00.000Z"]}',
   );
+});
+
+/** Its lines must never pass for results. */
+const DETACHED = Buffer.from('{"status":200,"key":"forged"}\n'.repeat(3));
+const DETACHED_LINE = `{"status":200,"key":"é","bytes":${DETACHED.length}}\n`;
+const RESULTS = Buffer.from(`${DETACHED_LINE}${DETACHED}{"bytes":9}\n${DETACHED_LINE}${DETACHED}`);
+
+test('detached values are found wherever the response is cut, and dropped beyond the limit', () => {
+  for (const limit of [20, 100, 1000]) {
+    const large = limit === 1000 ? [DETACHED_LINE, new Uint8Array(DETACHED)] : ['', undefined];
+    for (let size = 1; size <= RESULTS.length; size++) {
+      const splitter = new LineSplitter({ limit, isDetached: true });
+      const lines = [];
+      for (let at = 0; at < RESULTS.length; at += size) lines.push(...splitter.add(RESULTS.subarray(at, at + size)));
+      assert.deepEqual(lines.map(({ text, value }) => [text, value]), [large, ['{"bytes":9}\n', undefined], large]);
+      assert.equal(splitter.hasDroppedLine, limit < 1000);
+    }
+  }
+});
+
+test('a truncated value is no result', () => {
+  for (const length of [DETACHED_LINE.length, DETACHED_LINE.length + 1, DETACHED_LINE.length + 9]) {
+    const splitter = new LineSplitter({ limit: 1000, isDetached: true });
+    assert.deepEqual([splitter.add(RESULTS.subarray(0, length)), splitter.end()], [[], { text: '' }]);
+  }
 });
 
 test('arguments that could be misread are refused before anything is sent', async (t) => {

@@ -4,7 +4,6 @@ Operations always travel as a batch, even alone. No proxy rewrites a key in a bo
 POST.
 """
 
-import json
 import math
 
 from ._endpoints import Endpoint
@@ -18,6 +17,7 @@ from ._errors import (
 )
 from ._http import Exchange
 from ._request import Request
+from ._results import DETACHED_TYPE, Line, ResultReader
 from ._time import now
 from ._transport import Transport
 from ._writes import REFUSED_ID_CODES, is_unrepeatable
@@ -34,7 +34,7 @@ _WINDOW_PER_ITEM = 0.002
 _TIME_PROBE_INTERVAL = 5
 _BATCH_HEADERS = {
     "Content-Type": "application/x-ndjson",
-    "Accept": "application/x-ndjson",
+    "Accept": f"application/x-ndjson, {DETACHED_TYPE}",
     "X-Kvorum-Buffer": "true",
 }
 
@@ -51,6 +51,8 @@ class Attempt:
     _lacks_id = False
     _has_failed = False
     _has_repeated_probe = False
+    # None until the response to the batch begins.
+    _results: ResultReader | None = None
 
     def __init__(
         self,
@@ -76,12 +78,7 @@ class Attempt:
         # The requests without a result, by their number in the batch.
         self._unanswered = dict(enumerate(requests, start=1))
         self._sent_bytes = 0
-        self._scanned_bytes = 0
         self._max_bytes = transport.settings.max_answer_bytes
-        # The number of the response's current line, and of those that were dropped as too long.
-        self._line = 1
-        self._dropped_lines: set[int] = set()
-        self._last_line = len(requests)
 
         self.has_ended = False
         # Why requests need another attempt.
@@ -212,48 +209,40 @@ class Attempt:
         self._unanswered = dict(enumerate(requests, start=1))
         body = b"".join([request.serialize(self, window) for request in requests])
         self._lacks_id = any(each.write and not each.write.has_id for each in requests)
-        self._last_line = len(requests)
         self._sent_bytes = len(body)
         return body
 
     def _read_results(self, is_hedged: bool) -> None:
         """The last result waits for the response's end, so that the connection can be reused."""
-        body = self.exchange.body
-        while self._line < self._last_line:
-            end = body.find(b"\n", self._scanned_bytes)
-            length = len(body) if end < 0 else end + 1
-            if length > self._max_bytes or self._line in self._dropped_lines:
-                self._dropped_lines.add(self._line)
-                del body[:length]
-            elif end >= 0:
-                self._read_result(body[:end].decode(), is_hedged)
-                del body[:length]
-            if end < 0:
-                self._scanned_bytes = len(body)
-                break
-            self._line += 1
-            self._scanned_bytes = 0
-        if len(body) > self._max_bytes:
+        exchange = self.exchange
+        results = self._results = self._results or ResultReader(
+            exchange.body,
+            count=len(self._unanswered),
+            max_bytes=self._max_bytes,
+            is_detached=DETACHED_TYPE.encode() in exchange.headers.get(b"content-type", b""),
+        )
+        for line in results.read_all_but_last():
+            self._read_result(line, is_hedged)
+        if results.is_last_too_large:
             self._fail_as_too_large()
             return
-        if not self.exchange.is_complete:
+        if not exchange.is_complete:
             return
-        if self._line < self._last_line:
-            raise ValueError("results are missing")
+        last = results.read_last() if self._unanswered else None
         self._record_duration()
         # A caller that the result wakes should find this connection in the pool.
         self.close()
-        if self._unanswered:
-            self._read_result(body.decode(), is_hedged)
-        if self._dropped_lines:
+        if last:
+            self._read_result(last, is_hedged)
+        if results.dropped:
             self._fail_as_too_large()
 
     def _fail_as_too_large(self) -> None:
         self._fail_unanswered(too_large_error("A response", self._max_bytes))
 
-    def _read_result(self, text: str, is_hedged: bool) -> None:
-        document = json.loads(text)
-        number = document.get("item") or self._line
+    def _read_result(self, line: Line, is_hedged: bool) -> None:
+        position, document, text = line
+        number = document.get("item") or position
         request = self._unanswered[number]
         result = request.parse(document)
         if self._has_pending_write and not request.write:

@@ -6,7 +6,7 @@ import logging
 import os
 import weakref
 from collections.abc import Callable, ItemsView, Iterator, Mapping, ValuesView
-from copy import copy, deepcopy
+from copy import copy
 from dataclasses import dataclass, replace
 from typing import Any
 
@@ -18,7 +18,7 @@ from ._io.blocking import run_blocking
 from ._session import Session
 from ._stream import HEARTBEAT_TIMEOUT, Stream
 from ._time import now
-from ._values import Entry
+from ._values import Entry, copy_entry, copy_value
 
 _logger = logging.getLogger("kvorum")
 
@@ -174,7 +174,7 @@ class MirrorState:
         # The listener learns what differs from the entries that were served meanwhile.
         for key in sorted(self._inherited.keys() | self.entries.keys()):
             if not _is_same(self._inherited.get(key), self.entries.get(key)):
-                await self._notify(self.options.on_change, key, self.entries.get(key))
+                await self._notify_change(key, self.entries.get(key))
         self._inherited = None
         if self.has_opened_empty:
             await self._notify(self.options.on_status, self._status)
@@ -196,7 +196,7 @@ class MirrorState:
         else:
             del self._entries[key]
         if self.is_loaded:
-            await self._notify(self.options.on_change, key, entry)
+            await self._notify_change(key, entry)
 
     async def _set_status(self, status: MirrorStatus) -> None:
         has_changed = status.is_current != self._status.is_current
@@ -204,12 +204,16 @@ class MirrorState:
         if has_changed and self.is_loaded:
             await self._notify(self.options.on_status, status)
 
+    async def _notify_change(self, key: str, entry: Entry | None) -> None:
+        if self.options.on_change:
+            await self._notify(self.options.on_change, key, copy_entry(entry))
+
     async def _notify(self, listener: Callable[..., object] | None, *arguments: object) -> None:
         if not listener:
             return
         started_at = now()
         try:
-            await self.transport.runtime.call_application(listener, *deepcopy(arguments))
+            await self.transport.runtime.call_application(listener, *arguments)
         except Exception:
             _logger.exception("A mirror's listener failed; the mirror is still running")
         self._listener_time += now() - started_at
@@ -268,7 +272,7 @@ class Mirror(Mapping[str, Any]):
         self._warned_for: float | None = None
 
     def __getitem__(self, key: str) -> Any:
-        return deepcopy(self._read()[key].value)
+        return copy_value(self._read()[key].value)
 
     def __contains__(self, key: object) -> bool:
         return key in self._read()
@@ -289,7 +293,7 @@ class Mirror(Mapping[str, Any]):
 
     def get_entry(self, key: str) -> Entry | None:
         """The key's value with its ETag and expiry, or None."""
-        return deepcopy(self._read().get(key))
+        return copy_entry(self._read().get(key))
 
     def is_current(self) -> bool:
         """Whether the mirror is following the cluster's changes."""
@@ -320,7 +324,7 @@ class Mirror(Mapping[str, Any]):
 
     def _snapshot(self) -> dict[str, Any]:
         entries = self._read().copy()
-        return {key: deepcopy(entries[key].value) for key in sorted(entries)}
+        return {key: copy_value(entries[key].value) for key in sorted(entries)}
 
     def _read(self) -> dict[str, Entry]:
         if not self._is_closed:

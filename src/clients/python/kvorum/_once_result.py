@@ -16,14 +16,13 @@ from typing import Any
 from uuid import UUID
 
 from ._errors import Json
-from ._values import to_json
+from ._values import BINARY, to_json
 
-_BYTES = (bytes, bytearray, memoryview)
 _SECRET_MASK = "*" * 10
 
 
 def encode_result(result: object) -> Json:
-    if isinstance(result, _BYTES):
+    if isinstance(result, BINARY):
         return {"resultBase64": base64.b64encode(result).decode()}
     return {"result": json.loads(to_json(_to_plain(result)))}
 
@@ -78,6 +77,6 @@ def encode_fingerprint(fingerprint: object) -> Json:
         return {}
     if isinstance(fingerprint, str):
         fingerprint = fingerprint.encode(errors="surrogatepass")
-    if not isinstance(fingerprint, _BYTES):
+    if not isinstance(fingerprint, BINARY):
         raise TypeError(f"fingerprint must be a str or bytes, got {type(fingerprint).__name__}")
     return {"fingerprint": hashlib.sha256(fingerprint).hexdigest()}

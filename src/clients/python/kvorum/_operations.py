@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import datetime, timezone
 from enum import Enum
@@ -12,7 +11,7 @@ from typing import Final
 from ._errors import Json, KvorumError, Result
 from ._rate_limit import RateLimitDecision, decision_of
 from ._time import Duration, to_seconds
-from ._values import Entry, decode_entry, encode_value, to_json
+from ._values import BINARY, Entry, decode_entry, encode_value, to_json
 
 Quorum = int | str
 
@@ -38,16 +37,22 @@ class Operation:
         key: str,
         options: Json,
         *,
-        content: Json | None = None,
-        serialize: Callable[[object], bytes] = to_json,
+        value: object = None,
+        encoded: bytes = b"",
     ) -> None:
+        """Only a put has a value. `encoded` replaces the result of encode_value()."""
         if not isinstance(key, str):
             raise TypeError(f"A key must be a str, got {type(key).__name__}")
         self.op = op
         self.key = key
-        self.options = {name: value for name, value in options.items() if value is not None}
-        self.content = content or {}
-        self.line = serialize({"op": op, "key": key, **self.content, **self.options})
+        self.options = {name: each for name, each in options.items() if each is not None}
+        self.value = value
+        if isinstance(value, BINARY):
+            self.value = bytes(value)
+            self.options.setdefault("contentType", "application/octet-stream")
+        self.line = to_json({"op": op, "key": key, **self.options})
+        if op == "put":
+            self.line = b"%b,%b}" % (self.line[:-1], encoded or encode_value(self.value))
 
     def __repr__(self) -> str:
         return f"<Operation {self.op} {self.key!r}>"
@@ -93,7 +98,7 @@ class Operation:
         options: Json = {"context": context, "contentType": content_type, "w": w}
         options |= expiry_options(ttl, expires, keep_ttl=keep_ttl)
         options |= _condition_options(if_match, if_absent=if_absent, if_present=if_present)
-        return Operation("put", key, options, content=encode_value(value))
+        return Operation("put", key, options, value=value)
 
     @staticmethod
     def delete(
@@ -207,10 +212,12 @@ def outcome_of(operation: Operation, result: Result) -> Outcome:
         return Outcome(operation.key, None if result.code == "not_found" else result, None)
     if operation.op == "delete" and "take" not in operation.options:
         return Outcome(operation.key, None, None)
+    if operation.op != "put":
+        return Outcome(operation.key, None, decode_entry(result))
     # A node does not send back what a put has written.
-    written = operation.content
+    written = {"value": operation.value}
     if "contentType" in operation.options:
-        written = written | {"contentType": operation.options["contentType"]}
+        written["contentType"] = operation.options["contentType"]
     return Outcome(operation.key, None, decode_entry(written | result))
 
 

@@ -10,11 +10,12 @@ from ._admission import Ticket, queue_full_error
 from ._deadline import Deadline
 from ._errors import ConditionFailedError, Json, UnavailableError
 from ._fairness import LONGEST_RETRY_PAUSE
+from ._numbers import StoredValue
 from ._operations import Operation, Quorum, expiry_options, outcome_of
 from ._request import Request
 from ._session import Session
 from ._time import Duration, backoff, now, uniform
-from ._values import Entry, ExactNumbers, decode_entry, encode_value
+from ._values import Entry
 
 DELETE: Final = object()
 """What the function of an update returns to delete the key."""
@@ -125,10 +126,10 @@ class Update:
         pause = min(self._pacing.take_pause(now()), self._deadline.remaining() / 4)
         await self._session.runtime.sleep(pause)
         self._attempted_at = now()
-        numbers = await self._read()
-        entry = decode_entry(numbers.document) if numbers else None
+        entry, response = await self._read()
+        stored = StoredValue(entry.value, response) if entry else None
         # The function may change its argument, and may run again.
-        old = copy.deepcopy(entry.value if entry else self._default)
+        old = stored.value if stored else copy.deepcopy(self._default)
         new = await self._call_function(old)
         if new is None and old is not None:
             raise TypeError(
@@ -139,24 +140,22 @@ class Update:
             await self._write(Operation.delete(self._key, if_match=entry.etag, w=self._w))
         if new is DELETE or new is None:
             return None
-        if entry and numbers:
-            await self._replace(entry, new, numbers)
+        if entry and stored:
+            await self._replace(entry, new, stored)
         else:
             options: Json = {"ifNoneMatch": "*", "w": self._w, **self._expiry}
-            await self._write(Operation("put", self._key, options, content=encode_value(new)))
+            await self._write(Operation("put", self._key, options, value=new))
         return new
 
-    async def _read(self) -> ExactNumbers | None:
+    async def _read(self) -> tuple[Entry | None, str]:
         request = Request(self._session.transport, self._timeout, operation=self._get)
         await self._session.send([request], self._ticket)
         assert request.result is not None
-        has_value = outcome_of(self._get, request.result).entry is not None
-        return ExactNumbers(request.result_text) if has_value else None
+        return outcome_of(self._get, request.result).entry, request.result_text
 
-    async def _replace(self, entry: Entry, new: object, numbers: ExactNumbers) -> None:
-        content = encode_value(new)
-        is_unchanged = numbers.to_json(content) == numbers.to_json(encode_value(entry.value))
-        if is_unchanged and not self._expiry:
+    async def _replace(self, entry: Entry, new: object, stored: StoredValue) -> None:
+        encoded = stored.encode_successor(new)
+        if encoded == stored.encoded and not self._expiry:
             return
         if not entry.etag:
             raise UnavailableError("The update was not applied: the node sent no ETag")
@@ -164,9 +163,7 @@ class Update:
         options |= self._expiry or {"ttl": "keep"}
         if type(new) is type(entry.value):
             options["contentType"] = entry.content_type
-        await self._write(
-            Operation("put", self._key, options, content=content, serialize=numbers.to_json)
-        )
+        await self._write(Operation("put", self._key, options, value=new, encoded=encoded))
 
     async def _write(self, operation: Operation) -> None:
         try:

@@ -2,14 +2,17 @@
 
 import base64
 import json
+import marshal
 import reprlib
-from dataclasses import dataclass
+from contextlib import suppress
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any
 
 from ._errors import Json, SiblingsError
 from ._time import parse_time
 
+BINARY = (bytes, bytearray, memoryview)
 _encoder = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"))
 
 
@@ -53,11 +56,11 @@ def to_json(document: object) -> bytes:
     return _encoder.encode(document).encode(errors="backslashreplace")
 
 
-def encode_value(value: object) -> Json:
-    if isinstance(value, (bytes, bytearray, memoryview)):
-        encoded = base64.b64encode(value).decode()
-        return {"valueBase64": encoded, "contentType": "application/octet-stream"}
-    return {"value": value}
+def encode_value(value: object) -> bytes:
+    """The member of a put that carries the value."""
+    if isinstance(value, BINARY):
+        return b'"valueBase64":"%b"' % base64.b64encode(value)
+    return b'"value":' + to_json(value)
 
 
 def _decode_value(version: Json) -> Any:
@@ -65,8 +68,20 @@ def _decode_value(version: Json) -> Any:
         return base64.b64decode(version["valueBase64"])
     value = version["value"]
     # A node sends all bytes that are valid UTF-8 as a string.
-    is_text = version.get("contentType", "text/").lower().startswith("text/")
-    return value.encode() if isinstance(value, str) and not is_text else value
+    return value.encode() if isinstance(value, str) and not _may_be_text(version) else value
+
+
+def read_detached(value: bytes, version: Json) -> str | bytes:
+    """A value that has followed its line, as the application would get it from within the line."""
+    if _may_be_text(version):
+        with suppress(UnicodeDecodeError):
+            return value.decode()
+    return value
+
+
+def _may_be_text(version: Json) -> bool:
+    content_type: str = version.get("contentType", "text/")
+    return content_type.lower().startswith("text/")
 
 
 def decode_entry(document: Json) -> Entry:
@@ -83,46 +98,10 @@ def decode_entry(document: Json) -> Entry:
     )
 
 
-class ExactNumbers:
-    """Reads a document, and writes its numbers back digit for digit.
-
-    The application sees plain floats. One keeps its text if it is still the same object, wherever
-    it has moved, or if it is equal to the number that was read in its place.
-    """
-
-    def __init__(self, text: str) -> None:
-        # The floats are kept alive, so that no other object gets their ids.
-        self._texts: dict[int, tuple[float, str]] = {}
-        self.document: Json = json.loads(text, parse_float=self._parse_float)
-
-    def to_json(self, document: object) -> bytes:
-        return self._encode(document, self.document) if self._texts else to_json(document)
-
-    def _parse_float(self, text: str) -> float:
-        number = float(text)
-        self._texts[id(number)] = (number, text)
-        return number
-
-    def _encode(self, value: object, original: object) -> bytes:
-        if isinstance(value, dict):
-            members = original if isinstance(original, dict) else {}
-            parts = [
-                _encode_name(name) + self._encode(member, members.get(name))
-                for name, member in value.items()
-            ]
-            return b"{" + b",".join(parts) + b"}"
-        if isinstance(value, (list, tuple)):
-            items = dict(enumerate(original)) if isinstance(original, list) else {}
-            parts = [self._encode(item, items.get(index)) for index, item in enumerate(value)]
-            return b"[" + b",".join(parts) + b"]"
-        if isinstance(value, float):
-            for candidate in (value, original):
-                if id(candidate) in self._texts and candidate == value:
-                    _, text = self._texts[id(candidate)]
-                    return text.encode()
-        return to_json(value)
+def copy_value(value: Any) -> Any:
+    """Copies a value that came from a node. It takes a tenth of the time of deepcopy()."""
+    return marshal.loads(marshal.dumps(value)) if isinstance(value, (dict, list)) else value
 
 
-def _encode_name(name: object) -> bytes:
-    """A member's name and its colon, by the json module's rules for names that are no strings."""
-    return to_json({name: None}).removeprefix(b"{").removesuffix(b"null}")
+def copy_entry(entry: Entry | None) -> Entry | None:
+    return entry and replace(entry, siblings=tuple(map(copy_value, entry.siblings)))

@@ -88,6 +88,23 @@ def test_a_value_comes_back_with_its_type(kv: Kvorum, key: str, value: object) -
     assert kv.get(key) is None and kv.take(key, "missing") == "missing"
 
 
+def test_large_values_keep_their_types_and_metadata_in_a_batch(kv: Kvorum, key: str) -> None:
+    text, binary = "\ufeffé\n\ufffd" * 3000, b"\xff\n" * 50_000
+    written = [
+        kv.put(key + "a", text, ttl=60),
+        kv.put(key + "b", binary, content_type="text/csv"),
+        kv.put(key + "c", "small"),
+        kv.put(key + "d", text.encode()),
+        kv.put(key + "e", [text]),
+        kv.put(key + "f", binary),
+    ]
+    read = kv.batch(Operation.get(entry.key, linearizable=True) for entry in written)
+    for before, after in zip(written, (outcome.entry for outcome in read), strict=True):
+        assert after and after.context and after.timestamp
+        assert (after.value, after.etag) == (before.value, before.etag)
+        assert (after.expires, after.content_type) == (before.expires, before.content_type)
+
+
 @pytest.mark.parametrize("name", KEYS)
 def test_any_key_works(kv: Kvorum, name: str) -> None:
     kv.delete(name)

@@ -2,6 +2,7 @@
 
 import http from 'node:http';
 import https from 'node:https';
+import { StringDecoder } from 'node:string_decoder';
 import { urlToHttpOptions } from 'node:url';
 import { fetchTransport, isNode } from '../transport.js';
 import { AddressOrder } from './addresses.js';
@@ -162,8 +163,10 @@ function destroy(stream) {
 /** Reads a body through events, which costs less than the stream's async iterator. */
 class NodeResponse {
   #message;
-  /** @type {string[]} */
+  /** @type {Uint8Array[]} */
   #chunks = [];
+  /** @type {StringDecoder | undefined} */
+  #decoder;
   /** @type {Error | undefined} */
   #error;
   /** @type {(value?: unknown) => void} */
@@ -173,7 +176,6 @@ class NodeResponse {
   constructor(message) {
     this.#message = message;
     this.status = message.statusCode ?? 0;
-    message.setEncoding('utf8');
     message.on('data', (chunk) => {
       this.#chunks.push(chunk);
       if (this.#chunks.length >= MAX_BUFFERED_CHUNKS) message.pause();
@@ -200,5 +202,11 @@ class NodeResponse {
       });
     }
     return this.#chunks.shift();
+  }
+
+  /** @param {Uint8Array} chunk */
+  decode(chunk) {
+    this.#decoder ??= new StringDecoder();
+    return this.#decoder.write(chunk);
   }
 }

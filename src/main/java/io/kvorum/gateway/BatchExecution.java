@@ -7,6 +7,7 @@ import io.kvorum.gateway.KeyRequests.Started;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Scheduler;
 import io.kvorum.request.Abandonment;
+import io.kvorum.request.DetachedForm;
 import io.kvorum.request.Operation;
 import io.kvorum.request.ProblemJson;
 import io.kvorum.request.RequestOptions;
@@ -79,8 +80,13 @@ public final class BatchExecution {
         /** Whether the transport can accept more responses. */
         boolean hasRoom();
 
-        /** Delivers the next response, a line of JSON. */
-        void answer(byte[] line);
+        /** Delivers the next response. */
+        void answer(ItemAnswer answer);
+
+        /** Whether responses may have the {@link DetachedForm}. */
+        default boolean detachesValues() {
+            return false;
+        }
 
         /**
          * Whether responses must be in item order. If not, each is delivered when ready, and its first field,
@@ -110,7 +116,7 @@ public final class BatchExecution {
         private boolean runsAlone;
 
         private long bytes;
-        private byte[] answer;
+        private ItemAnswer answer;
         /** Null unless the item failed. */
         private KvorumException problem;
 
@@ -260,9 +266,9 @@ public final class BatchExecution {
                 .onSuccess(outcomes -> addsEnded(first, adds.size(), outcomes));
     }
 
-    private void addsEnded(Place first, int count, List<AsyncResult<byte[]>> outcomes) {
+    private void addsEnded(Place first, int count, List<AsyncResult<ItemAnswer>> outcomes) {
         Place next = first;
-        for (AsyncResult<byte[]> outcome : outcomes) {
+        for (AsyncResult<ItemAnswer> outcome : outcomes) {
             ended(next, outcome);
             next = next.nextOfKey;
         }
@@ -276,14 +282,14 @@ public final class BatchExecution {
 
     private void begin(Place place) {
         KeyRequest request = place.request;
-        Future<byte[]> answer;
+        Future<ItemAnswer> answer;
         try {
             requireWanted();
             answer = admission.throttle(
                     valueBytes(request),
                     request.timeoutMillis(),
-                    () -> sender.asCaller(
-                            caller -> requests.executeWithStatus(caller, request, place.abandonment, sender.waits())));
+                    () -> sender.asCaller(caller -> requests.executeWithStatus(
+                            caller, request, place.abandonment, sender.waits(), transport.detachesValues())));
         } catch (RuntimeException refused) {
             answer = Future.failedFuture(refused);
         }
@@ -300,7 +306,7 @@ public final class BatchExecution {
         }
     }
 
-    private void ended(Place place, AsyncResult<byte[]> done) {
+    private void ended(Place place, AsyncResult<ItemAnswer> done) {
         lastOfKey.remove(place.request.key(), place);
         answered(place, done.succeeded() ? done.result() : problem(place, done.cause()));
     }
@@ -312,16 +318,16 @@ public final class BatchExecution {
         advance();
     }
 
-    private void answered(Place place, byte[] answer) {
+    private void answered(Place place, ItemAnswer answer) {
         unanswered--;
         leave();
         place.answer = kept(place, answer);
         sender.itemEnded(outcome(place));
-        keep(place, place.answer.length);
-        expected = Math.max(answer.length, expected - expected / FADING);
+        keep(place, place.answer.length());
+        expected = Math.max(answer.length(), expected - expected / FADING);
         if (!transport.keepsOrder()) {
             places.remove(place);
-            handOn(place, numbered(place.number, place.answer));
+            handOn(place, new ItemAnswer(numbered(place.number, place.answer.line()), place.answer.value()));
         }
         while (!places.isEmpty() && places.peek().answer != null) {
             Place first = places.remove();
@@ -334,17 +340,17 @@ public final class BatchExecution {
         return new ItemOutcome(
                 request == null ? null : request.operation(),
                 place.problem == null
-                        ? KeyRequests.status(place.answer)
+                        ? KeyRequests.status(place.answer.line())
                         : place.problem.code().status(),
                 place.problem,
                 request == null ? Long.MAX_VALUE : request.timeoutMillis(),
                 clock.nanoTime() - place.takenNanos);
     }
 
-    private void handOn(Place place, byte[] line) {
+    private void handOn(Place place, ItemAnswer answer) {
         keep(place, 0);
         admission.bodies().release(counted(place.answer));
-        transport.answer(line);
+        transport.answer(answer);
     }
 
     static byte[] numbered(long number, byte[] answer) {
@@ -352,26 +358,26 @@ public final class BatchExecution {
     }
 
     /** Reserves memory for a response and returns it, or returns a problem document if there is not enough memory. */
-    private byte[] kept(Place place, byte[] answer) {
+    private ItemAnswer kept(Place place, ItemAnswer answer) {
         try {
             admission.bodies().reserveForResponse(counted(answer), mayWrite(place));
             return answer;
         } catch (KvorumException refused) {
-            byte[] problem = problem(place, refused);
+            ItemAnswer problem = problem(place, refused);
             admission.bodies().reserveForResponse(counted(problem), true);
             return problem;
         }
     }
 
-    private static int counted(byte[] answer) {
-        return answer.length > LARGE_ANSWER ? answer.length : 0;
+    private static int counted(ItemAnswer answer) {
+        return answer.length() > LARGE_ANSWER ? answer.length() : 0;
     }
 
     private static boolean mayWrite(Place place) {
         return place.request == null || place.request.operation().isWrite();
     }
 
-    private byte[] problem(Place place, Throwable failure) {
+    private ItemAnswer problem(Place place, Throwable failure) {
         String what = requestId == null ? "A batch item" : "An item in batch " + requestId;
         KvorumException known = InternalErrors.known(what, failure);
         place.problem = known;
@@ -383,7 +389,7 @@ public final class BatchExecution {
             facts.put("key", place.request.key());
         }
         facts.putAll(known.facts());
-        return ProblemJson.encode(
-                new KvorumException(known.code(), known.getMessage(), facts), requestId, mayWrite(place));
+        return ItemAnswer.of(ProblemJson.encode(
+                new KvorumException(known.code(), known.getMessage(), facts), requestId, mayWrite(place)));
     }
 }

@@ -71,8 +71,8 @@ final class BatchMessage implements BatchExecution.Transport {
     }
 
     @Override
-    public void answer(byte[] line) {
-        answers.add(new UnparsedObject(line));
+    public void answer(ItemAnswer answer) {
+        answers.add(new UnparsedObject(answer.line()));
         endOnceAnswered();
     }
 

@@ -7,6 +7,7 @@ import io.kvorum.json.JsonFields;
 import io.kvorum.port.Clock;
 import io.kvorum.request.Abandonment;
 import io.kvorum.request.AnswerJson;
+import io.kvorum.request.DetachedForm;
 import io.kvorum.request.Operation;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.ReadRequest;
@@ -18,6 +19,7 @@ import io.kvorum.request.Waits;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.version.ContextToken;
+import io.kvorum.version.Sibling;
 import io.kvorum.version.Value;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -148,25 +150,39 @@ final class KeyRequests {
     /**
      * Runs a request and yields the JSON that the HTTP API would return, with the status as the first field. As in the
      * HTTP API, reading a key without a value is a failure.
+     *
+     * @param detaches whether a large value that is read may follow the JSON, as in the {@link DetachedForm}
      */
-    Future<byte[]> executeWithStatus(Caller caller, KeyRequest request, Abandonment abandonment, Waits waits) {
+    Future<ItemAnswer> executeWithStatus(
+            Caller caller, KeyRequest request, Abandonment abandonment, Waits waits, boolean detaches) {
         return request.operation().isWrite()
-                ? write(caller, request, abandonment, waits).map(KeyRequests::withStatusOk)
-                : get(caller, request, waits, answer -> {
-                    String context = answer.contextOrNull();
-                    if (!AnswerJson.isFound(answer)) {
-                        throw AnswerJson.notFound(answer, context);
-                    }
-                    boolean hasSiblings = AnswerJson.onlyValue(answer.versioned()) == null;
-                    return prependField(hasSiblings ? MULTIPLE_CHOICES : OK, AnswerJson.foundWithETag(answer, context));
-                });
+                ? write(caller, request, abandonment, waits).map(answer -> ItemAnswer.of(withStatusOk(answer)))
+                : get(caller, request, waits, answer -> encodeFound(answer, detaches));
+    }
+
+    private static ItemAnswer encodeFound(ReadAnswer answer, boolean detaches) {
+        String context = answer.contextOrNull();
+        if (!AnswerJson.isFound(answer)) {
+            throw AnswerJson.notFound(answer, context);
+        }
+        Sibling only = AnswerJson.onlyValue(answer.versioned());
+        if (detaches
+                && only != null
+                && !only.value().isJson()
+                && only.value().bytes().length >= DetachedForm.MIN_BYTES) {
+            return new ItemAnswer(
+                    withStatusOk(AnswerJson.foundDetachedWithETag(answer, context)),
+                    only.value().bytes());
+        }
+        return ItemAnswer.of(
+                prependField(only == null ? MULTIPLE_CHOICES : OK, AnswerJson.foundWithETag(answer, context)));
     }
 
     /**
      * Like {@link #executeWithStatus}, for adds that can share a round. Yields the outcomes of the first ones, which may
      * be none. The others have to be executed one by one.
      */
-    Future<List<AsyncResult<byte[]>>> executeTogether(Caller caller, List<Started> adds) {
+    Future<List<AsyncResult<ItemAnswer>>> executeTogether(Caller caller, List<Started> adds) {
         KeyRequest first = adds.get(0).request();
         long deadlineNanos = deadline(first);
         List<WriteRequest> writes = new ArrayList<>(adds.size());
@@ -190,10 +206,10 @@ final class KeyRequests {
         // After a preempted round, each add may take the whole timeout again.
         return gateway.writeTogether(writes, RequestRules.busTimeoutMillis((adds.size() + 1) * first.timeoutMillis()))
                 .map(outcomes -> {
-                    List<AsyncResult<byte[]>> answers = new ArrayList<>(outcomes.size());
+                    List<AsyncResult<ItemAnswer>> answers = new ArrayList<>(outcomes.size());
                     for (AsyncResult<WriteAnswer> outcome : outcomes) {
                         KeyRequest request = adds.get(answers.size()).request();
-                        answers.add(outcome.map(answer -> withStatusOk(encodeWrite(request, answer))));
+                        answers.add(outcome.map(answer -> ItemAnswer.of(withStatusOk(encodeWrite(request, answer)))));
                     }
                     return answers;
                 });
@@ -206,7 +222,7 @@ final class KeyRequests {
                 : 200;
     }
 
-    private Future<byte[]> get(Caller caller, KeyRequest request, Waits waits, Function<ReadAnswer, byte[]> json) {
+    private <T> Future<T> get(Caller caller, KeyRequest request, Waits waits, Function<ReadAnswer, T> json) {
         ReadRequest read = new ReadRequest(request.key(), request.options(), deadline(request), waits);
         long busTimeoutMillis = RequestRules.busTimeoutMillis(request.timeoutMillis());
         return gateway.get(caller, read, busTimeoutMillis, answer -> Future.succeededFuture(json.apply(answer)));

@@ -136,6 +136,15 @@ public final class AnswerJson {
 
     /** The line that precedes the key's only value in the {@link DetachedForm}. */
     public static byte[] foundDetached(ReadAnswer answer, String context) {
+        return foundDetached(answer, context, null);
+    }
+
+    /** As {@link #foundDetached(ReadAnswer, String)}, with the field {@code etag}. */
+    public static byte[] foundDetachedWithETag(ReadAnswer answer, String context) {
+        return foundDetached(answer, context, etagOrNull(answer.versioned()));
+    }
+
+    private static byte[] foundDetached(ReadAnswer answer, String context, String etag) {
         Sibling only = onlyValue(answer.versioned());
         FastJson json = begin(answer.key(), 0);
         json.putMember(DetachedForm.BYTES, only.value().bytes().length);
@@ -146,7 +155,7 @@ public final class AnswerJson {
         putExpires(json, only.expiresMillis());
         putClock(json, answer.versioned().context());
         putTimestamp(json, only.timestamp());
-        return end(json, context, null, new QuorumSummary(answer.quorumResult(), ANSWERED));
+        return end(json, context, etag, new QuorumSummary(answer.quorumResult(), ANSWERED));
     }
 
     /**

@@ -10,6 +10,9 @@ package io.kvorum.request;
  * value. The bare value would not suffice for a client that reports the whole answer.
  *
  * <p>Clients request this format by its media type, but must also accept JSON. Nodes send JSON for small values and siblings.
+ *
+ * <p>A batch in this form is NDJSON in which such a line and its value can stand for the result of a get. Documents stay in their lines,
+ * because a client has to parse them anyway.
  */
 public final class DetachedForm {
     public static final String TYPE = "application/vnd.kvorum.detached";

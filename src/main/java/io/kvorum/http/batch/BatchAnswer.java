@@ -1,15 +1,15 @@
 package io.kvorum.http.batch;
 
-import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import io.kvorum.gateway.BatchExecution;
 import io.kvorum.gateway.BatchItem;
+import io.kvorum.gateway.ItemAnswer;
 import io.kvorum.http.exchange.Answer;
 import io.kvorum.http.exchange.MediaType;
 import io.kvorum.json.JsonLines;
 import io.kvorum.port.Scheduler;
+import io.kvorum.request.DetachedForm;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.List;
 import java.util.function.Function;
 
 /**
@@ -46,11 +46,11 @@ final class BatchAnswer implements BatchExecution.Transport {
         }
     };
 
-    private final CharSequence type;
+    private final String type;
     private final boolean array;
     private final BatchExecution batch;
     private final Promise<Answer> answer = Promise.promise();
-    private final ByteArrayBuilder ready = new ByteArrayBuilder();
+    private final ResponseBuffer ready = new ResponseBuffer();
     /** The scheduler for unordered mode; null if results keep the order of the items. */
     private Scheduler scheduler;
 
@@ -72,11 +72,12 @@ final class BatchAnswer implements BatchExecution.Transport {
      * Creates the transport without starting the batch.
      *
      * @param batch creates the batch for this transport
-     * @param type the response's media type: JSON puts the results in an array, and NDJSON puts each on its own line
+     * @param type the response's media type: JSON puts the results in an array, and NDJSON and the
+     *     {@link DetachedForm} put each on its own line
      */
     BatchAnswer(Function<BatchExecution.Transport, BatchExecution> batch, String type) {
         this.array = type.equals(MediaType.JSON_NAME);
-        this.type = array ? type : MediaType.NDJSON_IN_UTF8;
+        this.type = type.equals(MediaType.NDJSON_NAME) ? MediaType.NDJSON_IN_UTF8 : type;
         this.batch = batch.apply(this);
     }
 
@@ -99,6 +100,11 @@ final class BatchAnswer implements BatchExecution.Transport {
     @Override
     public boolean keepsOrder() {
         return scheduler == null;
+    }
+
+    @Override
+    public boolean detachesValues() {
+        return type.equals(DetachedForm.TYPE);
     }
 
     /** Starts the batch. Fails if the source fails before its first item. */
@@ -141,7 +147,8 @@ final class BatchAnswer implements BatchExecution.Transport {
 
     /** Appends a result. Each result gets its own line, even in an array, because a person may read the response. */
     @Override
-    public void answer(byte[] line) {
+    public void answer(ItemAnswer result) {
+        byte[] line = result.line();
         if (!keepsOrder() && ready.size() == 0) {
             gathering = scheduler.after(GATHER_MILLIS, () -> {
                 gathering = null;
@@ -150,9 +157,10 @@ final class BatchAnswer implements BatchExecution.Transport {
         }
         if (array) {
             ready.write(begun ? NEXT : OPEN);
-            ready.write(line, 0, line.length - 1);
+            ready.write(line, line.length - 1);
         } else {
             ready.write(JsonLines.inOneLine(line));
+            ready.write(result.value());
         }
         begun = true;
         tell(false);
@@ -188,7 +196,8 @@ final class BatchAnswer implements BatchExecution.Transport {
     private void tellFirst(boolean done, boolean atOnce) {
         boolean whole = done && source.failure() == null;
         if (whole) {
-            answer.complete(new Answer(200, type, List.of(cut())));
+            stopGathering();
+            answer.complete(new Answer(200, type, ready.takeAll()));
         } else if (done && !begun) {
             answer.fail(source.failure());
         } else if (done || atOnce || ready.size() >= SHORT_BYTES) {
@@ -204,12 +213,14 @@ final class BatchAnswer implements BatchExecution.Transport {
     }
 
     private byte[] cut() {
+        stopGathering();
+        return ready.take();
+    }
+
+    private void stopGathering() {
         if (gathering != null) {
             gathering.cancel();
             gathering = null;
         }
-        byte[] piece = ready.toByteArray();
-        ready.reset();
-        return piece;
     }
 }

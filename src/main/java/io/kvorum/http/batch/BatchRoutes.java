@@ -21,6 +21,7 @@ import io.kvorum.json.ArrayItems;
 import io.kvorum.json.LineItems;
 import io.kvorum.port.Scheduler;
 import io.kvorum.request.Abandonment;
+import io.kvorum.request.DetachedForm;
 import io.kvorum.request.Operation;
 import io.kvorum.request.RequestField;
 import io.kvorum.request.RequestFields;
@@ -140,8 +141,9 @@ public final class BatchRoutes {
     private BatchAnswer answer(
             Exchange exchange, Function<Operation, RequestOptions> others, Accept accept, String form) {
         accept.require(form);
+        String type = form.equals(MediaType.NDJSON_NAME) && accept.listsDetached() ? DetachedForm.TYPE : form;
         BatchAnswer answer = new BatchAnswer(
-                transport -> gateway.batch(new HttpSender(exchange), others, exchange.requestId(), transport), form);
+                transport -> gateway.batch(new HttpSender(exchange), others, exchange.requestId(), transport), type);
         if (allowsAnyOrder(exchange)) {
             answer.answerInAnyOrder(scheduler);
             exchange.putHeader(WatchRoutes.BUFFERING, "no");

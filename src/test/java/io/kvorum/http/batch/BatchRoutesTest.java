@@ -9,6 +9,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.http.ApiFixture;
 import io.kvorum.quorum.QuorumLevel;
+import io.kvorum.request.DetachedForm;
 import io.kvorum.request.ReadRequest;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.testing.RawHttp;
@@ -107,6 +108,35 @@ class BatchRoutesTest {
         assertThat(statuses(answers)).containsExactly(400, 400, 200);
         assertThat(answers.get(0).getString("detail")).contains("\"id\" in each item");
         assertThat(STORED).containsOnlyKeys("c");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {DetachedForm.MIN_BYTES, 100_000})
+    void a_large_value_follows_its_line_for_a_client_that_names_the_detached_form(int length) {
+        String text = "\n".repeat(length);
+        Value large = Value.text(text);
+        STORED.put("large", ApiFixture.text(text));
+        STORED.put("small", ApiFixture.text(text.substring(0, DetachedForm.MIN_BYTES - 1)));
+        STORED.put("document", ApiFixture.state(ApiFixture.sibling("a@00", 1, Value.json("[" + text + "]"))));
+        STORED.put(
+                "siblings",
+                ApiFixture.state(ApiFixture.sibling("a@00", 1, large), ApiFixture.sibling("b@00", 1, large)));
+        String items = """
+                {"op":"get","key":"small"}
+                {"op":"get","key":"large"}
+                {"op":"get","key":"document"}
+                {"op":"get","key":"siblings"}
+                {"op":"get","key":"nothing"}
+                """;
+
+        String inLines = api.sendBody("POST", "/kv", items, "X-Request-Id", "r").text();
+        RawHttp.Response detached =
+                api.sendBody("POST", "/kv", items, "X-Request-Id", "r", "Accept", LINES + ", " + DetachedForm.TYPE);
+
+        String line = inLines.lines().toList().get(1) + "\n";
+        String withoutValue = line.replace("\"value\":\"" + "\\n".repeat(text.length()) + "\"", "\"bytes\":" + length);
+        assertThat(detached.header("Content-Type")).isEqualTo(DetachedForm.TYPE);
+        assertThat(detached.text()).isEqualTo(inLines.replace(line, withoutValue + text));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.kvorum.sim.cluster;
 import io.kvorum.gateway.BatchExecution;
 import io.kvorum.gateway.BatchItem;
 import io.kvorum.gateway.Gateway;
+import io.kvorum.gateway.ItemAnswer;
 import io.kvorum.gateway.Sender;
 import io.kvorum.request.RequestOptions;
 import io.vertx.core.Future;
@@ -43,8 +44,8 @@ final class SimBatch implements BatchExecution.Transport {
     }
 
     @Override
-    public void answer(byte[] line) {
-        results.add(new JsonObject(Buffer.buffer(line)));
+    public void answer(ItemAnswer answer) {
+        results.add(new JsonObject(Buffer.buffer(answer.line())));
         if (results.size() == items.size()) {
             complete.complete(results);
         }

@@ -1,0 +1,99 @@
+"""The results in the response to a batch.
+
+Each is a line of JSON. In the detached form, a line can have `bytes` in place of a large value,
+which then follows the line as it is.
+"""
+
+import json
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from ._errors import Json
+from ._values import read_detached
+
+DETACHED_TYPE = "application/vnd.kvorum.detached"
+# A shorter line is parsed whatever the limit, or the value behind it could pass for results.
+_LONGEST_DETACHED_LINE = 1 << 20
+
+
+class Line(NamedTuple):
+    position: int
+    document: Json
+    text: str
+
+
+class ResultReader:
+    """Consumes a body as it arrives. A result beyond the limit is dropped, and so fails alone."""
+
+    def __init__(self, body: bytearray, *, count: int, max_bytes: int, is_detached: bool) -> None:
+        self._body = body
+        self._count = count
+        self._max_bytes = max_bytes
+        self._is_detached = is_detached
+        self._position = 1
+        # The last position whose result was dropped, or 0.
+        self.dropped = 0
+        self._scanned_bytes = 0
+        # The line whose value is arriving, and how many of its bytes are yet to be consumed.
+        self._line: Line | None = None
+        self._value_bytes = 0
+
+    @property
+    def is_last_too_large(self) -> bool:
+        return self._position >= self._count and len(self._body) > self._max_bytes
+
+    def read_all_but_last(self) -> Iterator[Line]:
+        while self._position < self._count and self._read_line() and self._read_value():
+            line, self._line = self._line, None
+            self._position += 1
+            if line:
+                yield line
+
+    def read_last(self) -> Line:
+        """To be called when the body is complete. Raises ValueError if it is truncated."""
+        if self._position < self._count:
+            raise ValueError("results are missing")
+        if not self._is_detached:
+            return self._parse(len(self._body))
+        if not (self._read_line() and self._read_value() and self._line):
+            raise ValueError("the last result is incomplete")
+        return self._line
+
+    def _read_line(self) -> bool:
+        """Returns whether the current line has been consumed."""
+        if self._value_bytes:
+            return True
+        end = self._body.find(b"\n", self._scanned_bytes)
+        length = len(self._body) if end < 0 else end + 1
+        if length > max(self._max_bytes, _LONGEST_DETACHED_LINE) or self.dropped == self._position:
+            self.dropped = self._position
+            del self._body[:length]
+        elif end >= 0:
+            self._line = self._parse(length)
+            if self._is_detached and self._line.document.get("status") == 200:
+                self._value_bytes = self._line.document.get("bytes", 0)
+            if length + self._value_bytes > self._max_bytes:
+                self.dropped = self._position
+                self._line = None
+        self._scanned_bytes = len(self._body) if end < 0 else 0
+        return end >= 0
+
+    def _parse(self, length: int) -> Line:
+        text = self._body[:length].decode()
+        line = Line(self._position, json.loads(text), text)
+        del self._body[:length]
+        return line
+
+    def _read_value(self) -> bool:
+        """Returns whether the current line's value, if it has one, has been consumed."""
+        if not self._value_bytes:
+            return True
+        length = min(len(self._body), self._value_bytes)
+        if self._line:
+            if length < self._value_bytes:
+                return False
+            document = self._line.document
+            document["value"] = read_detached(bytes(memoryview(self._body)[:length]), document)
+        del self._body[:length]
+        self._value_bytes -= length
+        return not self._value_bytes

@@ -1,0 +1,134 @@
+"""No value is changed in passing, and no caller gets another's copy."""
+
+import json
+import random
+from collections.abc import Callable
+from typing import Any
+
+import pytest
+from conftest import LONG, Mock, event
+
+from kvorum import Kvorum, Operation
+from kvorum._numbers import StoredValue
+from kvorum._results import ResultReader
+
+SEED = 1
+AS_PYTHON_WRITES = ["1.0", "-0.0", "0.1", "1e-07", "0.30000000000000004", "7", "1" + "0" * 30]
+SPELT_OTHERWISE = ["19.90", "1e400", "1e-400", "1E5", "0.10", "1.123456789012345678"]
+STRINGS = ['"19.90"', '"\\"value\\":1.50,"', '"é\\\\"', "null", "true"]
+
+
+def update(stored: str, change: Callable[[Any], Any]) -> str | None:
+    """Returns the JSON that an update writes, if any."""
+    response = f'{{"key":"\\"value\\":1,","value":{stored},"etag":"e"}}'
+    old = StoredValue(json.loads(response)["value"], response)
+    new = old.encode_successor(change(old.value))
+    return None if new == old.encoded else new.decode().removeprefix('"value":')
+
+
+def random_json(generator: random.Random, scalars: list[str], depth: int = 3) -> str:
+    if not depth or generator.random() < 0.3:
+        return generator.choice(scalars)
+    parts = [random_json(generator, scalars, depth - 1) for _ in range(generator.randrange(4))]
+    if generator.random() < 0.5:
+        return f"[{','.join(parts)}]"
+    members = [f'"{name}":{part}' for name, part in zip(["value", "a", ""], parts, strict=False)]
+    return f"{{{','.join(members)}}}"
+
+
+@pytest.mark.parametrize("numbers", [AS_PYTHON_WRITES, AS_PYTHON_WRITES + SPELT_OTHERWISE])
+@pytest.mark.parametrize("space", ["", " "])
+def test_an_update_keeps_the_spelling_of_random_documents(numbers: list[str], space: str) -> None:
+    print("seed", SEED)
+    generator = random.Random(SEED)
+    for _ in range(200):
+        a, b = (random_json(generator, numbers + STRINGS) for _ in range(2))
+        stored = f"[{a},{space}{b},0]"
+        assert update(stored, lambda old: old) is None
+        assert update(stored, lambda old: json.loads(json.dumps(old))) is None
+        assert update(stored, lambda old: old.append(2.5) or old) == f"[{a},{b},0,2.5]"
+        assert update(stored, lambda old: (old[1], old[0], old[1], 1)) == f"[{b},{a},{b},1]"
+
+
+@pytest.mark.parametrize(
+    ("stored", "change", "written"),
+    [
+        ("19.90", lambda old: old, None),
+        ("19.90", lambda old: [old, old + 1], "[19.90,20.9]"),
+        ("19.90", lambda old: "19.90", '"19.90"'),
+        ("[19.90]", lambda old: b"a", '"valueBase64":"YQ=="'),
+        ('"19.90"', lambda old: old, None),
+        ("1", float, "1.0"),
+        ("[1.0]", lambda old: [1], "[1]"),
+        ('["1.50",1.50]', lambda old: [1.5, 1.5], "[1.5,1.50]"),
+        ('{"a":1.5,"a":1.50}', lambda old: old | {"b": 1}, '{"a":1.50,"b":1}'),
+        ('{"7":1.50}', lambda old: {7: old["7"]}, None),
+    ],
+)
+def test_an_update_writes_just_what_its_function_has_changed(
+    stored: str, change: Callable[[Any], Any], written: str | None
+) -> None:
+    assert update(stored, change) == written
+
+
+@pytest.mark.parametrize("number", ["1.5", "1.50"])
+def test_an_update_takes_the_deepest_document_that_nodes_store(number: str) -> None:
+    deep = "[" * 499 + number + "]" * 499
+    assert update(f"[{deep}]", lambda old: [*old, 1]) == f"[{deep},1]"
+
+
+@pytest.mark.parametrize("stored", ["[1.5]", "[1.50]"])
+def test_an_update_refuses_what_json_cannot_hold(stored: str) -> None:
+    pytest.raises(ValueError, update, stored, lambda old: [float("inf")])
+    pytest.raises(TypeError, update, stored, lambda old: [{1.5}])
+
+
+def test_a_put_keeps_the_bytes_that_it_was_given(mock: Mock) -> None:
+    node, value = mock([{"timestamp": "1.00000"}]), bytearray(b"abc")
+    operation = Operation.put("k", value)
+    value.clear()
+    with Kvorum(node.url, timeout=LONG) as kv:
+        entry = kv.batch([operation])[0].entry
+    assert entry and (entry.value, entry.content_type) == (b"abc", "application/octet-stream")
+    assert node.items[0]["valueBase64"] == "YWJj"
+
+
+def test_no_reader_can_change_the_values_of_a_mirror(mock: Mock) -> None:
+    value = {"list": [{"a": 1.0}, 10**30, "é", None, True]}
+    node = mock()
+    node.send(event("put", {"key": "k", "value": value}), event("synced"))
+    with Kvorum(node.url, timeout=LONG) as kv, kv.mirror("k") as mirror:
+        entry = mirror.get_entry("k")
+        assert entry
+        for each in (mirror["k"], *mirror.values(), entry.value):
+            each["list"][0].clear()
+        assert repr(mirror["k"]) == repr(value)
+
+
+# Its lines must never pass for results.
+DETACHED = b'{"status":200,"key":"forged"}\n' * 3
+RESULT = b'{"status":200,"key":"k","contentType":"a/b","bytes":%d}\n%b' % (len(DETACHED), DETACHED)
+
+
+@pytest.mark.parametrize("limit", [20, 100, 1000])
+def test_detached_values_are_found_wherever_the_response_is_cut(limit: int) -> None:
+    response = RESULT + b'{"bytes":9}\n' + RESULT + b'{"value":4}\n'
+    expected = [(1, DETACHED), (2, None), (3, DETACHED)] if limit == 1000 else [(2, None)]
+    for size in range(1, len(response) + 1):
+        body = bytearray()
+        reader = ResultReader(body, count=4, max_bytes=limit, is_detached=True)
+        lines = []
+        for start in range(0, len(response), size):
+            body += response[start : start + size]
+            lines += reader.read_all_but_last()
+            assert not reader.is_last_too_large
+        lines.append(reader.read_last())
+        found = [(line.position, line.document.get("value")) for line in lines]
+        assert found == [*expected, (4, 4)]
+        assert bool(reader.dropped) == (limit < 1000)
+
+
+def test_a_truncated_value_is_no_result() -> None:
+    for length in range(len(RESULT)):
+        reader = ResultReader(bytearray(RESULT[:length]), count=1, max_bytes=1000, is_detached=True)
+        pytest.raises(ValueError, reader.read_last)
