@@ -412,6 +412,11 @@ function fromBase64(text) {
 function toUtf8(text) {
   return Buffer2 ? new Uint8Array(Buffer2.from(text)) : new TextEncoder().encode(text);
 }
+function fromUtf8(chunks) {
+  if (Buffer2) return Buffer2.concat(chunks).toString();
+  const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+  return chunks.map((chunk) => decoder.decode(chunk, { stream: true })).join("") + decoder.decode();
+}
 function utf8Length(text) {
   return Buffer2 ? Buffer2.byteLength(text) : toUtf8(text).length;
 }
@@ -1071,8 +1076,13 @@ var Exchange = class {
     this.#isProbe = false;
     return this.#request(path, request);
   }
-  /** Returns the next chunk of the body, or undefined at its end. */
+  /** Returns the next chunk of the body as text, or undefined at its end. */
   async read() {
+    const chunk = await this.readBytes();
+    return chunk && this.#response?.decode(chunk);
+  }
+  /** Returns the next chunk of the body, or undefined at its end. */
+  async readBytes() {
     try {
       const chunk = await this.#response?.read();
       this.activeAt = now();
@@ -1583,26 +1593,47 @@ var Admission = class {
 
 // src/json.js
 var STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
-var MANY_DIGITS = /\d{16}/;
+var MAX_PLAIN_DEPTH = 64;
 function isBigInteger(literal) {
   return /^-?\d+$/.test(literal) && !Number.isSafeInteger(Number(literal));
 }
 function parse(text) {
-  if (!MANY_DIGITS.test(text)) return JSON.parse(text);
-  return parseLiterals(text, { select: isBigInteger, revive: BigInt });
+  const document = JSON.parse(text);
+  return isPlain(document) ? document : parseLiterals(text, { select: isBigInteger, revive: BigInt });
 }
-function parseLiterals(text, { select = () => true, revive }) {
+function isPlain(value, depth = 0) {
+  if (typeof value === "number") return Math.abs(value) <= Number.MAX_SAFE_INTEGER;
+  if (typeof value === "string" || typeof value === "boolean" || value == null) return true;
+  const isArray = Array.isArray(value);
+  if (!isArray && Object.prototype.toString.call(value) !== "[object Object]") return false;
+  if (depth === MAX_PLAIN_DEPTH || typeof value.toJSON === "function") return false;
+  for (const member of isArray ? value : Object.values(value)) {
+    if (!isPlain(member, depth + 1)) return false;
+  }
+  return true;
+}
+function isContainer(value) {
+  return typeof value === "object" && value !== null;
+}
+function parseLiterals(text, { select, revive }) {
   const prefix = randomHex();
   const quoted = text.replace(
     STRING_OR_NUMBER,
     (token) => !token.startsWith('"') && select(token) ? `"${prefix}${token}"` : token
   );
-  return JSON.parse(quoted, (_name, value) => {
-    const isLiteral = typeof value === "string" && value.startsWith(prefix);
-    return isLiteral ? revive(value.slice(prefix.length)) : value;
-  });
+  function reviveAll(value) {
+    if (typeof value === "string" && value.startsWith(prefix))
+      return revive(value.slice(prefix.length));
+    if (isContainer(value)) {
+      for (const name of Object.keys(value)) value[name] = reviveAll(value[name]);
+    }
+    return value;
+  }
+  return reviveAll(JSON.parse(quoted));
 }
 function stringify(document, literalSource) {
+  if (!literalSource && document !== void 0 && isPlain(document))
+    return JSON.stringify(document);
   let prefix = "";
   const text = JSON.stringify(document, function(name, value) {
     const literal = literalSource?.(this, name, value) ?? exactLiteral(value);
@@ -1635,44 +1666,135 @@ function cannotHold(what) {
   );
 }
 
+// src/entry.js
+function encodeValue(value) {
+  if (typeof value === "string") return { json: JSON.stringify(value) };
+  const bytes = asBytes(value);
+  return bytes ? { base64: toBase64(bytes) } : { json: stringify(value) };
+}
+function decodeValue({ value, valueBase64, contentType }) {
+  if (valueBase64 !== void 0) return fromBase64(valueBase64);
+  return typeof value === "string" && !mayBeText(contentType) ? toUtf8(value) : value;
+}
+function readDetached(bytes, { contentType }) {
+  if (!mayBeText(contentType)) return bytes;
+  const text = fromUtf8([bytes]);
+  const isValid = !text.includes("\uFFFD") || toBase64(toUtf8(text)) === toBase64(bytes);
+  return isValid ? text : bytes;
+}
+function mayBeText(contentType) {
+  return contentType === void 0 || /^text\//i.test(contentType);
+}
+var Entry = class {
+  /** @param {Json} document */
+  constructor(document) {
+    const versions = document.siblings ?? [document];
+    this.key = document.key;
+    this.siblings = versions.map(decodeValue).filter((value) => value !== void 0);
+    this.etag = document.etag;
+    this.expires = document.expires ? new Date(document.expires) : void 0;
+    this.contentType = document.contentType;
+    this.timestamp = document.timestamp;
+    this.context = document.context;
+    this.value = this.siblings[0];
+    if (this.siblings.length > 1) forbidValue(this);
+  }
+};
+function forbidValue(entry) {
+  const message = `The key "${entry.key}" has ${entry.siblings.length} siblings (conflicting values). Merge the siblings of getEntry(key), and write the result with the entry's context`;
+  Object.defineProperty(entry, "value", {
+    enumerable: false,
+    get() {
+      throw new SiblingsError(message);
+    }
+  });
+}
+
 // src/responses.js
+var DETACHED_TYPE = "application/vnd.kvorum.detached";
+var NEWLINE = 10;
+var LONGEST_DETACHED_LINE = 1 << 20;
 var LineSplitter = class {
-  /** The text after the last line break. */
-  rest = "";
   hasDroppedLine = false;
-  #length = 0;
   #limit;
-  /** @param {number} limit */
-  constructor(limit) {
+  #isDetached;
+  /**
+   * What has arrived of the current line.
+   * @type {Uint8Array[]}
+   */
+  #chunks = [];
+  /** Their size, which goes on counting once they are dropped. */
+  #length = 0;
+  /** @type {Line} */
+  #line = { text: "" };
+  /** How much of that line's value has yet to arrive. */
+  #missingBytes = 0;
+  /** @param {{ limit: number, isDetached: boolean }} options */
+  constructor({ limit, isDetached }) {
     this.#limit = limit;
+    this.#isDetached = isDetached;
   }
   /**
    * Returns the lines that the chunk completes.
-   * @param {string} chunk
+   * @param {Uint8Array} chunk
    */
   add(chunk) {
-    const [first, ...others] = chunk.split("\n");
     const lines = [];
-    this.#append(first);
-    for (const text of others) {
-      lines.push(this.rest);
-      this.rest = "";
-      this.#length = 0;
-      this.#append(text);
+    for (let start = 0; start < chunk.length; ) {
+      const rest = chunk.subarray(start);
+      start += this.#missingBytes > 0 ? this.#addToValue(rest) : this.#addToLine(rest);
+      if (this.#length === 0 && this.#missingBytes === 0) lines.push(this.#line);
     }
     return lines;
   }
-  /** @param {string} text */
-  #append(text) {
-    this.#length += text.length;
-    if (this.#length > this.#limit) {
+  /** Returns what follows the last complete line. A truncated value makes it empty. */
+  end() {
+    this.#endLine();
+    return this.#missingBytes > 0 ? { text: "" } : this.#line;
+  }
+  /**
+   * Returns how many of the bytes belong to the line.
+   * @param {Uint8Array} bytes
+   */
+  #addToLine(bytes) {
+    const length = bytes.indexOf(NEWLINE) + 1 || bytes.length;
+    this.#length += length;
+    if (this.#length > Math.max(this.#limit, LONGEST_DETACHED_LINE)) this.#chunks = [];
+    else this.#chunks.push(bytes.subarray(0, length));
+    if (bytes[length - 1] === NEWLINE) this.#endLine();
+    return length;
+  }
+  #endLine() {
+    const text = fromUtf8(this.#chunks);
+    const document = parseDocument(text);
+    if (this.#isDetached && document?.status === 200) this.#missingBytes = document.bytes ?? 0;
+    if (this.#length + this.#missingBytes > this.#limit) {
       this.hasDroppedLine = true;
-      this.rest = "";
+      this.#line = { text: "" };
     } else {
-      this.rest += text;
+      const value = this.#missingBytes > 0 ? new Uint8Array(this.#missingBytes) : void 0;
+      this.#line = { text, document, value };
     }
+    this.#chunks = [];
+    this.#length = 0;
+  }
+  /**
+   * Returns how many of the bytes belong to the value.
+   * @param {Uint8Array} bytes
+   */
+  #addToValue(bytes) {
+    const part = bytes.subarray(0, this.#missingBytes);
+    const { value } = this.#line;
+    value?.set(part, value.length - this.#missingBytes);
+    this.#missingBytes -= part.length;
+    return part.length;
   }
 };
+function documentOf({ text, document, value }, { isFirst }) {
+  const own = isFirst ? document : parseDocument(text);
+  if (own && value) own.value = readDetached(isFirst ? value : value.slice(), own);
+  return own;
+}
 function parseDocument(text) {
   try {
     return parse(text);
@@ -1693,7 +1815,7 @@ function toResult({ operation, write }, document, text) {
 // src/attempt.js
 var BATCH_HEADERS = {
   "Content-Type": "application/x-ndjson",
-  Accept: "application/x-ndjson",
+  Accept: `application/x-ndjson, ${DETACHED_TYPE}`,
   "X-Kvorum-Buffer": "true"
 };
 var LARGE_REQUEST_BYTES = 4096;
@@ -1887,8 +2009,13 @@ var Attempt = class {
       this.#failWithResponse(parseDocument(await this.#exchange.text()));
       return;
     }
-    if (calls.length === 1) this.#receiveLine(await this.#exchange.text(), 1);
-    else await this.#receiveLines(calls.length);
+    const isDetached = this.#exchange.contentType.startsWith(DETACHED_TYPE);
+    if (calls.length > 1 || isDetached) {
+      await this.#receiveLines(calls.length, isDetached);
+    } else {
+      const text = await this.#exchange.text();
+      this.#receiveLine({ text, document: parseDocument(text) }, 1);
+    }
     this.#failWithResponse(void 0);
   }
   /**
@@ -1935,14 +2062,15 @@ var Attempt = class {
    * Reports results as they arrive, so that a slow item delays no other. The last result waits for
    * the end of the response, because its caller could not yet reuse the connection.
    * @param {number} count
+   * @param {boolean} isDetached
    */
-  async #receiveLines(count) {
+  async #receiveLines(count, isDetached) {
     const limit = this.#cluster.settings.maxAnswerBytes;
-    const splitter = new LineSplitter(limit);
+    const splitter = new LineSplitter({ limit, isDetached });
     let position = 0;
     let lastLine;
     while (true) {
-      const chunk = await this.#exchange.read();
+      const chunk = await this.#exchange.readBytes();
       if (chunk === void 0) break;
       for (const line of splitter.add(chunk)) {
         position++;
@@ -1950,18 +2078,17 @@ var Attempt = class {
         else lastLine ??= line;
       }
     }
-    this.#receiveLine(lastLine ?? splitter.rest, count);
+    this.#receiveLine(lastLine ?? splitter.end(), count);
     if (splitter.hasDroppedLine) throw tooLargeError("A response", limit);
   }
   /**
-   * @param {string} line
+   * @param {import('./responses.js').Line} line
    * @param {number} position
    */
   #receiveLine(line, position) {
-    const document = parseDocument(line);
-    const item = document?.item ?? position;
+    const item = line.document?.item ?? position;
     for (const [index, call] of (this.#unanswered.get(item) ?? []).entries()) {
-      const result = toResult(call, index === 0 ? document : parseDocument(line), line);
+      const result = toResult(call, documentOf(line, { isFirst: index === 0 }), line.text);
       if (!result) return;
       call.wasAnswered = true;
       this.#report(call, result);
@@ -2677,42 +2804,6 @@ var Outbox = class {
     }
   }
 };
-
-// src/entry.js
-function encodeValue(value) {
-  if (typeof value === "string") return { json: JSON.stringify(value) };
-  const bytes = asBytes(value);
-  return bytes ? { base64: toBase64(bytes) } : { json: stringify(value) };
-}
-function decodeValue({ value, valueBase64, contentType }) {
-  if (valueBase64 !== void 0) return fromBase64(valueBase64);
-  const isBinary = contentType !== void 0 && !/^text\//i.test(contentType);
-  return isBinary && typeof value === "string" ? toUtf8(value) : value;
-}
-var Entry = class {
-  /** @param {Json} document */
-  constructor(document) {
-    const versions = document.siblings ?? [document];
-    this.key = document.key;
-    this.siblings = versions.map(decodeValue).filter((value) => value !== void 0);
-    this.etag = document.etag;
-    this.expires = document.expires ? new Date(document.expires) : void 0;
-    this.contentType = document.contentType;
-    this.timestamp = document.timestamp;
-    this.context = document.context;
-    this.value = this.siblings[0];
-    if (this.siblings.length > 1) forbidValue(this);
-  }
-};
-function forbidValue(entry) {
-  const message = `The key "${entry.key}" has ${entry.siblings.length} siblings (conflicting values). Merge the siblings of getEntry(key), and write the result with the entry's context`;
-  Object.defineProperty(entry, "value", {
-    enumerable: false,
-    get() {
-      throw new SiblingsError(message);
-    }
-  });
-}
 
 // src/operations.js
 var READ_OPTIONS = ["r", "linearizable"];
@@ -5294,20 +5385,29 @@ function toHttpResponse({ status, headers, body }) {
   return {
     status,
     header: (name) => headers.get(name) ?? void 0,
-    async read() {
-      const chunk = await reader?.read();
-      return chunk?.value && decoder.decode(chunk.value, { stream: true });
-    }
+    read: async () => (await reader?.read())?.value,
+    decode: (chunk) => decoder.decode(chunk, { stream: true })
   };
 }
 
 // src/numbers.js
 var DISTINCTIVE_DIGITS = 15;
+var VALUE = '"value":';
 function significantDigits(literal) {
   return literal.replace(/e.*|\D/gi, "").match(/[1-9](?:\d*[1-9])?/)?.[0] ?? "";
 }
-function isContainer(value) {
-  return typeof value === "object" && value !== null;
+function isCanonical(literal) {
+  const number = Number(literal);
+  return Math.abs(number) <= Number.MAX_SAFE_INTEGER && String(number) === literal;
+}
+function stringifyIfExact(value, response) {
+  try {
+    const json = stringify(value);
+    const start = response.indexOf(VALUE) + VALUE.length;
+    return response.slice(start, start + json.length + 1) === `${json},` ? json : void 0;
+  } catch {
+    return void 0;
+  }
 }
 var Literal = class {
   /**
@@ -5326,7 +5426,7 @@ var Literal = class {
   }
 };
 var StoredNumbers = class {
-  /** The stored document, with a Literal in place of each number. */
+  /** The stored document, with a Literal in place of each number that is followed. */
   #root;
   /**
    * For each object that the application was given, its counterpart below the root.
@@ -5352,13 +5452,15 @@ var StoredNumbers = class {
    * @param {unknown} value the parsed value, before the application changes it
    */
   constructor(response, value) {
-    this.#root = parseLiterals(response, {
-      revive: (text) => isBigInteger(text) ? BigInt(text) : new Literal(text)
+    const stored = parseLiterals(response, {
+      select: (text) => !isCanonical(text),
+      revive: (text) => isBigInteger(text) ? BigInt(text) : this.#follow(new Literal(text))
     }).value;
-    this.#index(value, this.#root, { isInArray: false });
+    this.#root = this.#index(value, stored, false);
     for (const [number, literals] of this.#byValue) {
       const isLong = significantDigits(String(number)).length >= DISTINCTIVE_DIGITS;
-      if (isLong && areEqual(literals)) this.#distinctive.set(number, literals[0].text);
+      if (isLong && literals.length > 0 && areEqual(literals))
+        this.#distinctive.set(number, literals[0].text);
     }
   }
   /** Returns the stored document in the layout of stringify(). */
@@ -5383,23 +5485,31 @@ var StoredNumbers = class {
     }
     return json;
   }
+  /** @param {Literal} literal */
+  #follow(literal) {
+    this.#byValue.set(literal.value, []);
+    return literal;
+  }
   /**
+   * Returns the stored part, with a Literal for each number that is followed.
    * @param {unknown} value
    * @param {any} stored
-   * @param {{ isInArray: boolean }} position
+   * @param {boolean} isInArray
+   * @returns {unknown}
    */
-  #index(value, stored, { isInArray }) {
+  #index(value, stored, isInArray) {
+    if (typeof stored === "number" && this.#byValue.has(stored))
+      return this.#index(value, new Literal(String(stored)), isInArray);
     if (stored instanceof Literal) {
       stored.isInArray = isInArray;
-      const literals = this.#byValue.get(stored.value) ?? [];
-      literals.push(stored);
-      this.#byValue.set(stored.value, literals);
+      this.#byValue.get(stored.value)?.push(stored);
     } else if (isContainer(value)) {
       this.#byIdentity.set(value, stored);
       for (const name of Object.keys(value)) {
-        this.#index(value[name], stored[name], { isInArray: isInArray || Array.isArray(value) });
+        stored[name] = this.#index(value[name], stored[name], isInArray || Array.isArray(value));
       }
     }
+    return stored;
   }
   /**
    * @param {object} holder
@@ -5410,7 +5520,7 @@ var StoredNumbers = class {
     const isRoot = !this.#counterparts.has(holder);
     const stored = isRoot ? this.#root : this.#counterparts.get(holder)?.[name];
     if (isContainer(value)) this.#counterparts.set(value, this.#byIdentity.get(value) ?? stored);
-    if (typeof value !== "number") return void 0;
+    if (typeof value !== "number" || !this.#byValue.has(value)) return void 0;
     if (stored instanceof Literal && Object.is(stored.value, value)) {
       stored.foundBy = this.#byIdentity.has(holder) && !Array.isArray(holder) ? "identity" : "path";
       return stored.text;
@@ -5588,6 +5698,7 @@ var Update = class {
 };
 var StoredValue = class {
   #numbers;
+  /** @type {import('./entry.js').EncodedValue} */
   #encoded;
   /**
    * @param {Entry} entry
@@ -5597,8 +5708,13 @@ var StoredValue = class {
     this.etag = etag;
     this.contentType = contentType;
     this.kind = kindOf2(value);
-    this.#numbers = this.kind === "json" ? new StoredNumbers(response, value) : void 0;
-    this.#encoded = this.#numbers ? { json: this.#numbers.original() } : encodeValue(value);
+    if (this.kind === "json") {
+      const json = stringifyIfExact(value, response);
+      this.#numbers = json ? void 0 : new StoredNumbers(response, value);
+      this.#encoded = { json: json ?? this.#numbers?.original() };
+    } else {
+      this.#encoded = encodeValue(value);
+    }
   }
   /** @param {unknown} value */
   encodeSuccessor(value) {
@@ -6040,6 +6156,7 @@ function readOptional(path) {
 // src/node/transport.js
 var import_node_http = __toESM(require("node:http"), 1);
 var import_node_https = __toESM(require("node:https"), 1);
+var import_node_string_decoder = require("node:string_decoder");
 var import_node_url = require("node:url");
 
 // src/node/resolver.js
@@ -6343,8 +6460,10 @@ function destroy(stream) {
 }
 var NodeResponse = class {
   #message;
-  /** @type {string[]} */
+  /** @type {Uint8Array[]} */
   #chunks = [];
+  /** @type {StringDecoder | undefined} */
+  #decoder;
   /** @type {Error | undefined} */
   #error;
   /** @type {(value?: unknown) => void} */
@@ -6354,7 +6473,6 @@ var NodeResponse = class {
   constructor(message) {
     this.#message = message;
     this.status = message.statusCode ?? 0;
-    message.setEncoding("utf8");
     message.on("data", (chunk) => {
       this.#chunks.push(chunk);
       if (this.#chunks.length >= MAX_BUFFERED_CHUNKS) message.pause();
@@ -6379,6 +6497,11 @@ var NodeResponse = class {
       });
     }
     return this.#chunks.shift();
+  }
+  /** @param {Uint8Array} chunk */
+  decode(chunk) {
+    this.#decoder ??= new import_node_string_decoder.StringDecoder();
+    return this.#decoder.write(chunk);
   }
 };
 

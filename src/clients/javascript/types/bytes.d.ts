@@ -15,6 +15,11 @@ export function fromBase64(text: string): Uint8Array;
  * @returns {Uint8Array}
  */
 export function toUtf8(text: string): Uint8Array;
+/**
+ * Replaces what is not valid UTF-8 with U+FFFD, and keeps a byte order mark.
+ * @param {Uint8Array[]} chunks
+ */
+export function fromUtf8(chunks: Uint8Array[]): string;
 /** @param {string} text */
 export function utf8Length(text: string): number;
 /** Returns 64 random bits. */

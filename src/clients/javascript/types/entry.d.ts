@@ -6,6 +6,12 @@
  */
 export function encodeValue(value: unknown): EncodedValue;
 /**
+ * Returns a value that has followed its line, as the application would get it from within the line.
+ * @param {Uint8Array} bytes
+ * @param {Json} document
+ */
+export function readDetached(bytes: Uint8Array, { contentType }: Json): string | Uint8Array<ArrayBufferLike>;
+/**
  * A key with its value.
  * @template [T=any]
  */

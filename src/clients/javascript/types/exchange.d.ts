@@ -38,8 +38,10 @@ export class Exchange {
      * @param {HttpRequest} request
      */
     send(path: string, request: HttpRequest): Promise<void>;
-    /** Returns the next chunk of the body, or undefined at its end. */
+    /** Returns the next chunk of the body as text, or undefined at its end. */
     read(): Promise<string | undefined>;
+    /** Returns the next chunk of the body, or undefined at its end. */
+    readBytes(): Promise<Uint8Array<ArrayBufferLike> | undefined>;
     /** Returns the whole body. */
     text(): Promise<string>;
     #private;

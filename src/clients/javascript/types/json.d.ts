@@ -6,15 +6,20 @@ export function isBigInteger(literal: string): boolean;
  */
 export function parse(text: string): any;
 /**
+ * @param {unknown} value
+ * @returns {value is Record<string, unknown>}
+ */
+export function isContainer(value: unknown): value is Record<string, unknown>;
+/**
  * Parses JSON, and lets the caller convert the number literals that it selects.
  * @param {string} text
  * @param {object} literals
- * @param {(literal: string) => boolean} [literals.select]
+ * @param {(literal: string) => boolean} literals.select
  * @param {(literal: string) => unknown} literals.revive
  * @returns {any}
  */
 export function parseLiterals(text: string, { select, revive }: {
-    select?: ((literal: string) => boolean) | undefined;
+    select: (literal: string) => boolean;
     revive: (literal: string) => unknown;
 }): any;
 /**

@@ -1,4 +1,14 @@
-/** The number literals of a stored document. An instance writes one new document. */
+/**
+ * Returns the value's JSON if it is stored in just that form. Most documents are, and then their
+ * numbers need no care.
+ * @param {unknown} value
+ * @param {string} response the node's response to the read
+ */
+export function stringifyIfExact(value: unknown, response: string): string | undefined;
+/**
+ * The number literals of a stored document. An instance writes one new document. It follows only
+ * the numbers that are somewhere in the document spelt otherwise than JavaScript would.
+ */
 export class StoredNumbers {
     /**
      * @param {string} response the node's response to the read

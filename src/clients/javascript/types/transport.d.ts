@@ -3,8 +3,9 @@
  * @typedef {object} HttpResponse
  * @property {number} status
  * @property {(name: string) => string | undefined} header takes a name in lower case
- * @property {() => Promise<string | undefined>} read returns the next chunk, or undefined at the
- *   end
+ * @property {() => Promise<Uint8Array | undefined>} read returns the next chunk, or undefined at
+ *   the end
+ * @property {(chunk: Uint8Array) => string} decode keeps a split character for the next chunk
  */
 /**
  * @typedef {object} PendingRequest
@@ -46,10 +47,14 @@ export type HttpResponse = {
      */
     header: (name: string) => string | undefined;
     /**
-     * returns the next chunk, or undefined at the
-     * end
+     * returns the next chunk, or undefined at
+     * the end
      */
-    read: () => Promise<string | undefined>;
+    read: () => Promise<Uint8Array | undefined>;
+    /**
+     * keeps a split character for the next chunk
+     */
+    decode: (chunk: Uint8Array) => string;
 };
 export type PendingRequest = {
     response: Promise<HttpResponse>;
