@@ -5,7 +5,6 @@ It also runs the rate limits of develop/counters.md.
 """
 
 import asyncio
-import math
 import os
 import re
 import runpy
@@ -15,9 +14,9 @@ import tempfile
 import uuid
 from contextlib import suppress
 from pathlib import Path
+from typing import Any
 
 import httpx
-from fastapi import Depends, FastAPI, HTTPException
 
 from kvorum import AsyncKvorum, Kvorum
 
@@ -193,10 +192,10 @@ def check_rate_limit_commands() -> None:
 
 
 async def check_rate_limit_endpoint(kv: AsyncKvorum) -> None:
-    app, user = FastAPI(), uuid.uuid4().hex
-    names = {"app": app, "kv": kv, "current_user": lambda: user, "math": math, "Depends": Depends, "HTTPException": HTTPException}
-    exec(sample("python", RATE_LIMITS), names)
-    async with httpx.AsyncClient(transport=httpx.ASGITransport(app), base_url="http://localhost") as shop:
+    user = uuid.uuid4().hex
+    names: dict[str, Any] = {"kv": kv, "current_user": lambda: user}
+    exec("import math\nfrom fastapi import Depends, FastAPI, HTTPException\napp = FastAPI()\n" + sample("python", RATE_LIMITS), names)
+    async with httpx.AsyncClient(transport=httpx.ASGITransport(names["app"]), base_url="http://localhost") as shop:
         assert (await shop.get("/search")).json() == {"remaining": 9}
         while (response := await shop.get("/search")).status_code == 200:
             pass
