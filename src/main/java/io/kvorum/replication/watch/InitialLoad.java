@@ -3,7 +3,6 @@ package io.kvorum.replication.watch;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.watch.JournalMessages.Detail;
 import io.kvorum.replication.watch.JournalMessages.Notice;
-import io.kvorum.storage.journal.Fingerprint;
 import io.kvorum.version.RecordDigest;
 import io.kvorum.version.Versioned;
 import java.util.ArrayList;
@@ -108,11 +107,10 @@ final class InitialLoad {
             return true;
         }
         Versioned shown = NoticeRules.shown(notice.record().versioned(), context);
-        if (shown == null || !shown.hasValue() || Fingerprint.of(shown) != notice.fingerprint()) {
-            return false;
+        if (shown != null) {
+            view.show(held, shown, false);
         }
-        view.show(held, shown, false);
-        return true;
+        return held.hasValue() && held.fingerprint == notice.fingerprint();
     }
 
     boolean isUnproven(String key) {

@@ -18,6 +18,8 @@ import java.util.Set;
  */
 final class Subscription {
     private static final long RETRY_MILLIS = 200;
+    /** The pause between pages. Without it, the sweep of this node's own keys would keep the loop from polling its sockets. */
+    private static final long PAUSE_MILLIS = 1;
 
     private final View view;
     private final String node;
@@ -232,7 +234,8 @@ final class Subscription {
         // noted
         // them would stall the event loop.
         int ofSweep = sweep;
-        context.reads().afterQueued(view, () -> page(ofSweep, page.upTo()));
+        Runnable next = () -> page(ofSweep, page.upTo());
+        context.reads().afterQueued(view, () -> context.scheduler().after(PAUSE_MILLIS, next));
     }
 
     private void compare(Notice notice, long position) {

@@ -108,14 +108,12 @@ final class ViewKeys {
 
     /** Returns the entry of a key that is about to be read, creating it if necessary. */
     ViewKey reserve(String key) {
-        ViewKey held = byName.get(key);
-        if (held == null) {
-            held = new ViewKey(key);
+        return byName.computeIfAbsent(key, first -> {
+            ViewKey held = new ViewKey(key);
             held.aheadAt = releasedAheadAt;
-            byName.put(key, held);
             count(bytes(held));
-        }
-        return held;
+            return held;
+        });
     }
 
     /** Removes an entry that {@link #reserve} created, unless followers need the key. */
