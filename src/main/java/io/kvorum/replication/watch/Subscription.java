@@ -230,9 +230,8 @@ final class Subscription {
             furthest = sweptUpTo;
             view.load().progressed();
         }
-        // Pages are far cheaper than reads. Without this wait, all keys could be dirty at once, and a barrier that
-        // noted
-        // them would stall the event loop.
+        // Pages are far cheaper than reads. Without this wait, all keys could be dirty at once, and a barrier
+        // that noted them would stall the event loop.
         int ofSweep = sweep;
         Runnable next = () -> page(ofSweep, page.upTo());
         context.reads().afterQueued(view, () -> context.scheduler().after(PAUSE_MILLIS, next));
@@ -240,8 +239,8 @@ final class Subscription {
 
     private void compare(Notice notice, long position) {
         if (overtaking.contains(notice.key())) {
-            // The page may be older than that notice. A delete was no news, and is forgotten, if the view lacked the
-            // key.
+            // The page may be older than that notice.
+            // If the view lacked the key, a delete was no news, and is forgotten.
             view.read(notice.key());
         } else if (!view.load().count(node, notice)) {
             view.hear(node, notice, position);
