@@ -87,6 +87,7 @@ FEATURES = {
         Feature("add", EVERYWHERE, beside=Beside.VALKEY),
         Feature("rate-limit", EVERYWHERE, beside=Beside.VALKEY),
         Feature("lock", (*CLIENTS, "cli")),
+        Feature("lock-detach", CLIENTS),
         Feature("session-read", FRAMEWORKS, Size.BYTES, kind="json"),
         Feature("session-change", FRAMEWORKS, Size.BYTES, kind="json"),
         Feature("put-many", WITH_HTTP, Size.ITEMS),

@@ -38,6 +38,7 @@ final class KvorumCalls implements Calls {
             case "add" -> () -> kv.add(key, 1);
             case "rate-limit" -> () -> Row.expect(kv.rateLimit(key, Row.RATE, Row.RATE_PERIOD).allowed(), "the call was refused");
             case "lock" -> () -> kv.lock(key).close();
+            case "lock-detach" -> () -> kv.attachLock(key, kv.lock(key).detach(Row.LEASE)).orElseThrow().close();
             case "put-many" -> {
                 List<String> keys = row.keys();
                 yield () -> batch(row, keys.stream().map(each -> Operation.put(each, row.value)));

@@ -79,6 +79,10 @@ final class VertxCalls implements Calls {
             case "rate-limit" -> () -> Row.expect(
                     await(() -> kv.rateLimit(key, Row.RATE, Row.RATE_PERIOD)).allowed(), "the call was refused");
             case "lock" -> onLoop(() -> shared.lock(key).compose(KvLock::unlock));
+            case "lock-detach" -> onLoop(() -> shared.lock(key)
+                    .compose(lock -> lock.detach(Row.LEASE))
+                    .compose(secret -> shared.attachLock(key, secret))
+                    .compose(KvLock::unlock));
             case "put-many" -> {
                 List<String> keys = row.keys();
                 yield onLoop(() -> batch(row, keys.stream().map(each -> BatchRequest.put(each, (String) row.value))));

@@ -1,7 +1,7 @@
 // Each feature through Kvorum's JavaScript client.
 
 import assert from 'node:assert/strict';
-import { collected, nextVersion, ONCE_SECONDS, RATE, RATE_SECONDS } from './row.mjs';
+import { collected, LEASE_SECONDS, nextVersion, ONCE_SECONDS, RATE, RATE_SECONDS } from './row.mjs';
 
 /** @import * as Library from '../../../../src/clients/javascript/types/node.mjs' */
 /** @import { Call, Row } from './row.mjs' */
@@ -67,6 +67,13 @@ export async function kvorumCall({ Operation }, kv, row) {
       return async () => assert((await kv.rateLimit(key, { rate: RATE, per: 1000 * RATE_SECONDS })).allowed);
     case 'lock':
       return async () => (await kv.lock(key)).close();
+    case 'lock-detach':
+      return async () => {
+        const secret = await (await kv.lock(key)).detach(1000 * LEASE_SECONDS);
+        const attached = await kv.attachLock(key, secret);
+        assert(attached);
+        await attached.close();
+      };
     case 'put-many': {
       const keys = row.keys();
       return () => batch(keys.map((each) => Operation.put(each, value)));

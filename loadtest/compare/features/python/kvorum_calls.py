@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from kvorum import AsyncKvorum, Kvorum, Operation
-from row import ONCE_SECONDS, RATE, RATE_SECONDS, Row, collected, done, expect, next_version
+from row import LEASE_SECONDS, ONCE_SECONDS, RATE, RATE_SECONDS, Row, collected, done, expect, next_version
 
 
 class KvorumCalls(Row):
@@ -66,6 +66,11 @@ class KvorumCalls(Row):
     async def call_lock(self) -> None:
         lock = await done(self.kv.lock(self.key))
         await done(lock.close())
+
+    async def call_lock_detach(self) -> None:
+        first = await done(self.kv.lock(self.key))
+        second = await done(self.kv.attach_lock(self.key, await done(first.detach(LEASE_SECONDS))))
+        await done(second.close())
 
     async def call_put_many(self) -> None:
         await self.batch(Operation.put(key, self.value) for key in self.keys)
