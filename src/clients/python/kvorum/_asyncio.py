@@ -356,10 +356,9 @@ class AsyncKvorum:
         timeout: Duration | None = None,
     ) -> AsyncIterator[str]:
         """Like entries(), without the values."""
-        entries = self._list(
+        return self._list(
             prefix, after=after, values=False, readable_only=readable_only, timeout=timeout
         )
-        return (entry.key async for entry in entries)
 
     def watch(
         self,
@@ -620,14 +619,14 @@ class AsyncKvorum:
         values: bool,
         readable_only: bool,
         timeout: Duration | None,
-    ) -> AsyncIterator[Entry]:
+    ) -> AsyncIterator[Any]:
         seconds = self._settings.resolve_timeout(timeout)
         listing = Listing(
             prefix, after=after, values=values, readable_only=readable_only, timeout=seconds
         )
         while listing.has_more:
-            for entry in await listing.next_page(self._session()):
-                yield entry
+            for item in await listing.next_page(self._session()):
+                yield item
 
 
 def _count_cancellations() -> int:

@@ -381,10 +381,9 @@ class Kvorum:
         timeout: Duration | None = None,
     ) -> Iterator[str]:
         """Like entries(), without the values."""
-        entries = self._list(
+        return self._list(
             prefix, after=after, values=False, readable_only=readable_only, timeout=timeout
         )
-        return (entry.key for entry in entries)
 
     def watch(
         self,
@@ -613,7 +612,7 @@ class Kvorum:
         values: bool,
         readable_only: bool,
         timeout: Duration | None,
-    ) -> Iterator[Entry]:
+    ) -> Iterator[Any]:
         seconds = self._settings.resolve_timeout(timeout)
         listing = Listing(
             prefix, after=after, values=values, readable_only=readable_only, timeout=seconds

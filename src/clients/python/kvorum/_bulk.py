@@ -3,6 +3,8 @@
 import logging
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
+from operator import itemgetter
+from typing import Any
 from urllib.parse import quote, urlencode
 
 from ._admission import Ticket
@@ -10,7 +12,7 @@ from ._errors import KvorumError, RejectedError, UnavailableError, UnknownOutcom
 from ._operations import Operation, Outcome, outcome_of
 from ._request import Request, create_part, deadlines_of
 from ._session import Session
-from ._values import Entry, decode_entry
+from ._values import decode_entry
 
 _logger = logging.getLogger("kvorum")
 
@@ -132,7 +134,8 @@ class Listing:
         self._timeout = timeout
         self.has_more = True
 
-    async def next_page(self, session: Session) -> list[Entry]:
+    async def next_page(self, session: Session) -> list[Any]:
+        """Entries, or without values only their keys."""
         query = {"prefix": self._prefix, "limit": _PAGE_SIZE, "values": str(self._values).lower()}
         if self._after:
             query["after"] = self._after
@@ -156,4 +159,4 @@ class Listing:
             )
         self._after = page.get("next")
         self.has_more = bool(self._after)
-        return [decode_entry(document) for document in page["keys"]]
+        return list(map(decode_entry if self._values else itemgetter("key"), page["keys"]))
