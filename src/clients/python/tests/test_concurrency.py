@@ -6,7 +6,6 @@ import time
 from collections.abc import Awaitable, Callable
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
-from typing import Any
 
 import pytest
 from conftest import LONG, Mock, MockNode, problem, until
