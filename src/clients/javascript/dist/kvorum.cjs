@@ -4809,9 +4809,16 @@ function estimateBytes({ key, siblings }) {
   let bytes = ENTRY_OVERHEAD_BYTES + key.length;
   for (const value of siblings) {
     const isJson = typeof value !== "string" && !(value instanceof Uint8Array);
-    bytes += isJson ? BYTES_PER_JSON_CHARACTER * stringify(value, anyNumber).length : value.length;
+    bytes += isJson ? BYTES_PER_JSON_CHARACTER * jsonLength(value) : value.length;
   }
   return bytes;
+}
+function jsonLength(document) {
+  try {
+    return JSON.stringify(document).length;
+  } catch {
+    return stringify(document, anyNumber).length;
+  }
 }
 var anyNumber = (_holder, _name, value) => value === Infinity || value === -Infinity ? "0" : void 0;
 function copy(value) {

@@ -289,9 +289,21 @@ function estimateBytes({ key, siblings }) {
   let bytes = ENTRY_OVERHEAD_BYTES + key.length;
   for (const value of siblings) {
     const isJson = typeof value !== 'string' && !(value instanceof Uint8Array);
-    bytes += isJson ? BYTES_PER_JSON_CHARACTER * stringify(value, anyNumber).length : value.length;
+    bytes += isJson ? BYTES_PER_JSON_CHARACTER * jsonLength(value) : value.length;
   }
   return bytes;
+}
+
+/**
+ * JSON.stringify() is several times faster than stringify(), but refuses a bigint.
+ * @param {unknown} document
+ */
+function jsonLength(document) {
+  try {
+    return JSON.stringify(document).length;
+  } catch {
+    return stringify(document, anyNumber).length;
+  }
 }
 
 /**

@@ -188,6 +188,14 @@ test('a mirror has a limit', async (t) => {
   await assert.rejects(connect(t, [node]).mirror('', { maxBytes: 5000 }), /maxBytes/);
 });
 
+test('documents count towards the limit of a mirror, whatever their numbers', async (t) => {
+  for (const number of ['1', '1e999', '9007199254740993', '9007199254740993,1e999']) {
+    const node = await mock(t);
+    node.stream = [put('a', ['NUMBER', 'x'.repeat(5000)]).replace('"NUMBER"', number), event('synced', {}, '1')];
+    await assert.rejects(connect(t, [node]).mirror('', { maxBytes: 5000 }), /maxBytes/);
+  }
+});
+
 test('an optional mirror begins empty in an outage, and fills afterwards', async (t) => {
   const node = await mock(t);
   node.stream = 502;
