@@ -10,7 +10,7 @@ from conftest import LONG, Mock, event
 
 from kvorum import Kvorum, Operation
 from kvorum._numbers import StoredValue
-from kvorum._results import ResultReader
+from kvorum._results import Line, ResultReader
 
 SEED = 1
 AS_PYTHON_WRITES = ["1.0", "-0.0", "0.1", "1e-07", "0.30000000000000004", "7", "1" + "0" * 30]
@@ -117,7 +117,7 @@ def test_detached_values_are_found_wherever_the_response_is_cut(limit: int) -> N
     for size in range(1, len(response) + 1):
         body = bytearray()
         reader = ResultReader(body, count=4, max_bytes=limit, is_detached=True)
-        lines = []
+        lines: list[Line] = []
         for start in range(0, len(response), size):
             body += response[start : start + size]
             lines += reader.read_all_but_last()
