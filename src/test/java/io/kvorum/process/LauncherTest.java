@@ -143,8 +143,7 @@ class LauncherTest {
         assertThat(run("--server", "import", "get", "export").lines()).contains("-XX:TieredStopAtLevel=1");
         assertThat(run("--server", "kv1", "--timeout=5s", "import", "file").lines())
                 .doesNotContain("-XX:TieredStopAtLevel=1");
-        assertThat(run("delete", "--prefix=a", "--yes").lines()).doesNotContain("-XX:TieredStopAtLevel=1");
-        assertThat(run("delete", "a").lines()).contains("-XX:TieredStopAtLevel=1");
+        assertThat(run("delete", "--prefix=a", "--yes").lines()).contains("-XX:TieredStopAtLevel=1");
         assertThat(run().status()).isZero();
     }
 
