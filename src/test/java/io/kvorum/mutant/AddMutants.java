@@ -41,6 +41,11 @@ final class AddMutants {
                     .caughtByTest(
                             SCHEDULES + "queued_adds_share_one_round_and_each_gets_its_own_result",
                             "several adds must wait for one key"),
+            Mutant.of("overtaken-refusal-is-forgotten", "A batch's refused add is judged again after the later ones.")
+                    .in("replication/paxos/ReceiptBatch.java", "isOvertaken = true;", "isOvertaken = false;")
+                    .caughtByTest(
+                            "sim.paxos.BatchSchedulesTest#refused_add_is_not_applied_after_later_ones_when_another_node_completes_their_round",
+                            "a read must complete a batch's half-written round"),
             Mutant.of("idle-bucket-overflows", "A rate limit goes on gaining tokens when its bucket is full.")
                     .in(
                             "request/RateLimitCall.java",
