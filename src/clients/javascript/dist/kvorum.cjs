@@ -2916,6 +2916,10 @@ var Operation = class _Operation {
     }
     return document && { allowed: true, remaining: document.remaining, retryAfter: 0 };
   }
+  /** Whether a success has an entry. That of a delete has none, and need not stay in memory. */
+  get hasEntry() {
+    return this.op !== "delete" || Boolean(this.#fields.take);
+  }
   /**
    * Returns whether both are adds that have the same effect on a key in either order.
    * @param {Operation} other
@@ -2934,7 +2938,7 @@ var Operation = class _Operation {
    */
   toEntry({ document, error }) {
     if (error) throw error;
-    if (!document || this.op === "delete" && !this.#fields.take) return void 0;
+    if (!document || !this.hasEntry) return void 0;
     if (!this.#value) return new Entry(document);
     const { json, base64 } = this.#value;
     const { contentType } = this.#fields;
@@ -2952,7 +2956,7 @@ var Outcome = class {
   constructor(operation, { document, error }) {
     this.#operation = operation;
     this.#decision = operation.toDecision({ document, error });
-    this.#result = this.#decision ? {} : { document, error };
+    this.#result = this.#decision ? {} : { document: operation.hasEntry ? document : void 0, error };
     this.key = operation.key;
     this.failure = this.#result.error;
     this.succeeded = !this.failure;

@@ -178,6 +178,11 @@ export class Operation {
     return document && { allowed: true, remaining: document.remaining, retryAfter: 0 };
   }
 
+  /** Whether a success has an entry. That of a delete has none, and need not stay in memory. */
+  get hasEntry() {
+    return this.op !== 'delete' || Boolean(this.#fields.take);
+  }
+
   /**
    * Returns whether both are adds that have the same effect on a key in either order.
    * @param {Operation} other
@@ -197,7 +202,7 @@ export class Operation {
    */
   toEntry({ document, error }) {
     if (error) throw error;
-    if (!document || (this.op === 'delete' && !this.#fields.take)) return undefined;
+    if (!document || !this.hasEntry) return undefined;
     if (!this.#value) return new Entry(document);
     // A node does not echo the value of a put.
     const { json, base64 } = this.#value;
@@ -219,7 +224,9 @@ export class Outcome {
   constructor(operation, { document, error }) {
     this.#operation = operation;
     this.#decision = operation.toDecision({ document, error });
-    this.#result = this.#decision ? {} : { document, error };
+    this.#result = this.#decision
+      ? {}
+      : { document: operation.hasEntry ? document : undefined, error };
     this.key = operation.key;
     this.failure = this.#result.error;
     this.succeeded = !this.failure;

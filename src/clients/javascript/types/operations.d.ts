@@ -110,6 +110,8 @@ export class Operation {
      * @returns {RateLimitDecision | undefined}
      */
     toDecision({ document, error }: Result): RateLimitDecision | undefined;
+    /** Whether a success has an entry. That of a delete has none, and need not stay in memory. */
+    get hasEntry(): boolean;
     /**
      * Returns whether both are adds that have the same effect on a key in either order.
      * @param {Operation} other

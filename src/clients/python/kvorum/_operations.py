@@ -50,7 +50,9 @@ class Operation:
         if isinstance(value, BINARY):
             self.value = bytes(value)
             self.options.setdefault("contentType", "application/octet-stream")
-        self.line = to_json({"op": op, "key": key, **self.options})
+        # The json module encodes a string much faster than a dict.
+        members = b"," + to_json(self.options)[1:] if self.options else b"}"
+        self.line = b'{"op":"%b","key":%b%b' % (op.encode(), to_json(key), members)
         if op == "put":
             self.line = b"%b,%b}" % (self.line[:-1], encoded or encode_value(self.value))
 
