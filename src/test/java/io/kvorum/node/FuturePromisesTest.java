@@ -6,8 +6,12 @@ import static org.awaitility.Awaitility.await;
 import io.kvorum.storage.metadata.SealedJson;
 import io.kvorum.testing.Http;
 import io.kvorum.testing.LoggedLines;
+import io.kvorum.version.ContextToken;
+import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.VectorClock;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -40,6 +44,24 @@ class FuturePromisesTest extends NodesTest {
         for (String attempt : List.of(url + "&first=true", url)) {
             assertThat(Http.put(attempt, "v", "If-None-Match", "*").body())
                     .contains("because the promise floor lies in the future");
+        }
+    }
+
+    @Test
+    void a_write_with_an_id_names_the_clock_if_its_key_was_written_in_the_future() {
+        nodes.with("clock.maxSkewMs=1d").start(1);
+        HybridTimestamp later = HybridTimestamp.ofMillis(
+                Instant.now().plus(Duration.ofHours(12)).toEpochMilli());
+        // A write's timestamp exceeds that of its context.
+        String context = new ContextToken(VectorClock.empty(), later).encode("k");
+        assertThat(Http.put(kv("node1", "k"), "old", "X-Kvorum-Context", context)
+                        .status())
+                .isEqualTo(200);
+        long now = System.currentTimeMillis();
+        String url = kv("node1", "k?id=" + now + "-client&done=" + (now - 1));
+
+        for (String attempt : List.of(url + "&first=true", url)) {
+            assertThat(Http.put(attempt, "new", "If-Match", "*").body()).contains("a node's clock is or was ahead");
         }
     }
 

@@ -212,7 +212,7 @@ final class ReceiptBatch implements Change {
         } else if (sent != null && last != null && last.dot().equals(sent.dot())) {
             keep(entry, receipts, ReceiptAnswers.applied(request, sent, ballot));
         } else if (isTooOld(entry, receipts, nowMillis)) {
-            entry.failure = tooOld(entry, nowMillis, floorMillis);
+            entry.failure = tooOld(entry, whyTooOld(entry, receipts, nowMillis, floorMillis), nowMillis);
         } else if (entry.mayBeWritten
                 && !entry.write.isRepeatable()
                 && request.abandonment().isAbandoned()) {
@@ -272,14 +272,21 @@ final class ReceiptBatch implements Change {
                 || entry.birth().millis() < nowMillis - keepMillis;
     }
 
-    private KvorumException tooOld(Entry entry, long nowMillis, long floorMillis) {
+    private static String whyTooOld(Entry entry, Receipts receipts, long nowMillis, long floorMillis) {
+        if (floorMillis > nowMillis) {
+            return "the promise floor lies in the future (see \"kvorum cluster status\")";
+        }
+        HybridTimestamp newestId = HybridTimestamp.ofMillis(nowMillis + Attempt.MAX_AHEAD_MILLIS);
+        return receipts.mayHaveForgotten(entry.client, newestId) || receipts.hadPlainWriteSince(newestId)
+                ? "the key's last write lies in the future: a node's clock is or was ahead"
+                : "the key was modified concurrently";
+    }
+
+    private KvorumException tooOld(Entry entry, String cause, long nowMillis) {
         long ageMillis = nowMillis - entry.birth().millis();
         boolean hasExpired = ageMillis > keepMillis;
         String expired = "The write id has expired (it was generated " + ageMillis + " ms ago, and the limit is "
                 + keepMillis + " ms). Check the client's clock. ";
-        String cause = floorMillis > nowMillis
-                ? "the promise floor lies in the future (see \"kvorum cluster status\")"
-                : "the key was modified concurrently";
         if (entry.attempt.first() && !entry.isInDoubt) {
             String outcome =
                     hasExpired ? expired + "The write was not applied" : "The write was not applied because " + cause;
