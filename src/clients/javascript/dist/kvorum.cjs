@@ -958,11 +958,15 @@ var WatchHealth = class {
   #endpoint;
   #toleratesSickness;
   #toleratesMissedProbes;
+  #hasSynced = false;
   /** @param {Endpoint} endpoint */
   constructor(endpoint) {
     this.#endpoint = endpoint;
     this.#toleratesSickness = endpoint.isSick;
     this.#toleratesMissedProbes = endpoint.missesProbes;
+  }
+  recordSync() {
+    this.#hasSynced = true;
   }
   /** @param {{ isOpen: boolean }} watch whether its response has begun */
   shouldLeave({ isOpen }) {
@@ -970,7 +974,8 @@ var WatchHealth = class {
     this.#toleratesSickness &&= isSick;
     this.#toleratesMissedProbes &&= missesProbes;
     const responsive = others.filter((other) => !other.isUnresponsive);
-    if (isUnresponsive) return isOpen ? !this.#toleratesMissedProbes : responsive.length > 0;
+    if (isUnresponsive && !isOpen) return responsive.length > 0;
+    if (isUnresponsive && (this.#hasSynced || missesProbes)) return !this.#toleratesMissedProbes;
     return isSick && !this.#toleratesSickness && responsive.some((other) => !other.isSick);
   }
 };
@@ -4514,6 +4519,7 @@ var Subscription = class {
         const chunk = await this.#supervise(exchange, health, exchange.read());
         if (chunk === void 0) throw new ConnectionError("the node ended the stream");
         for (const parsed of parser.add(chunk)) {
+          if (parsed.name === "synced") health.recordSync();
           if (parsed.name === "loading") {
             this.#consecutiveStale = 0;
             this.#restartTimeout?.();

@@ -169,11 +169,15 @@ export class Endpoint {
  * Decides when a watch leaves its endpoint. It ignores the counts, or each cancelled call would move
  * it. A watch that began at an endpoint in trouble has found no better one, and tolerates that
  * trouble for as long as it lasts.
+ *
+ * Until it is synced, it stays through pauses that are shorter than a probe's timeout. A node that
+ * loads a large prefix has such pauses, and the next node would have to start over.
  */
 export class WatchHealth {
   #endpoint;
   #toleratesSickness;
   #toleratesMissedProbes;
+  #hasSynced = false;
 
   /** @param {Endpoint} endpoint */
   constructor(endpoint) {
@@ -182,13 +186,18 @@ export class WatchHealth {
     this.#toleratesMissedProbes = endpoint.missesProbes;
   }
 
+  recordSync() {
+    this.#hasSynced = true;
+  }
+
   /** @param {{ isOpen: boolean }} watch whether its response has begun */
   shouldLeave({ isOpen }) {
     const { isSick, isUnresponsive, missesProbes, others } = this.#endpoint;
     this.#toleratesSickness &&= isSick;
     this.#toleratesMissedProbes &&= missesProbes;
     const responsive = others.filter((other) => !other.isUnresponsive);
-    if (isUnresponsive) return isOpen ? !this.#toleratesMissedProbes : responsive.length > 0;
+    if (isUnresponsive && !isOpen) return responsive.length > 0;
+    if (isUnresponsive && (this.#hasSynced || missesProbes)) return !this.#toleratesMissedProbes;
     return isSick && !this.#toleratesSickness && responsive.some((other) => !other.isSick);
   }
 }

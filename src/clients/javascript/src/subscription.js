@@ -171,6 +171,7 @@ export class Subscription {
         const chunk = await this.#supervise(exchange, health, exchange.read());
         if (chunk === undefined) throw new ConnectionError('the node ended the stream');
         for (const parsed of parser.add(chunk)) {
+          if (parsed.name === 'synced') health.recordSync();
           if (parsed.name === 'loading') {
             this.#consecutiveStale = 0;
             this.#restartTimeout?.();

@@ -26,6 +26,7 @@ for (const [name, script] of Object.entries(cases)) {
       pass: (at) => (events.respond(at, { probe: true }), endpoints[at].endProbe({ isAnswered: true })),
       miss: (at) => endpoints[at].endProbe({ isAnswered: false }),
       watch: (at) => (watch = new WatchHealth(endpoints[at])),
+      sync: () => watch.recordSync(),
     };
     /** @type {typeof events} */
     const verdicts = {

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { UnavailableError } from 'kvorum';
+import { Endpoint } from '../src/endpoints.js';
 import { EventParser } from '../src/watch.js';
 import { all, connect, event, mock, problem, stopClock, until } from './support.js';
 
@@ -118,6 +119,11 @@ test('a mirror leaves a frozen node, and drops the keys that a resync does not n
     onStatus: ({ isCurrent, reason }) => news.push(isCurrent ? 'current' : reason.replace(/.*: /, '')),
   });
   assert.deepEqual([Object.fromEntries(mirror), mirror.isCurrent()], [{ a: 1, b: 1 }, true]);
+  // A synced watch does not wait for a probe to time out.
+  const { endProbe } = Endpoint.prototype;
+  t.mock.method(Endpoint.prototype, 'endProbe', /** @this {Endpoint} @param {{ isAnswered: boolean }} outcome */ function (outcome) {
+    if (outcome.isAnswered) endProbe.call(this, outcome);
+  });
   one.frozen = true;
   await until(() => news.includes('current'));
   mirror.close();

@@ -84,10 +84,14 @@ export class Endpoint {
  * Decides when a watch leaves its endpoint. It ignores the counts, or each cancelled call would move
  * it. A watch that began at an endpoint in trouble has found no better one, and tolerates that
  * trouble for as long as it lasts.
+ *
+ * Until it is synced, it stays through pauses that are shorter than a probe's timeout. A node that
+ * loads a large prefix has such pauses, and the next node would have to start over.
  */
 export class WatchHealth {
     /** @param {Endpoint} endpoint */
     constructor(endpoint: Endpoint);
+    recordSync(): void;
     /** @param {{ isOpen: boolean }} watch whether its response has begun */
     shouldLeave({ isOpen }: {
         isOpen: boolean;

@@ -186,12 +186,19 @@ class WatchHealth:
 
     It ignores the counts, or each cancelled call would move it. A watch that began at an endpoint
     in trouble has found no better one, and tolerates that trouble for as long as it lasts.
+
+    Until it is synced, it stays through pauses that are shorter than a probe's timeout. A node that
+    loads a large prefix has such pauses, and the next node would have to start over.
     """
 
     def __init__(self, endpoint: Endpoint) -> None:
         self._endpoint = endpoint
         self._tolerates_sickness = endpoint.is_sick
         self._tolerates_missed_probes = endpoint.misses_probes
+        self._has_synced = False
+
+    def record_sync(self) -> None:
+        self._has_synced = True
 
     def should_leave(self, *, is_open: bool) -> bool:
         """`is_open` says whether the watch's response has begun."""
@@ -199,8 +206,10 @@ class WatchHealth:
         self._tolerates_sickness &= endpoint.is_sick
         self._tolerates_missed_probes &= endpoint.misses_probes
         responsive = [other for other in endpoint.others if not other.is_unresponsive]
-        if endpoint.is_unresponsive:
-            return not self._tolerates_missed_probes if is_open else bool(responsive)
+        if endpoint.is_unresponsive and not is_open:
+            return bool(responsive)
+        if endpoint.is_unresponsive and (self._has_synced or endpoint.misses_probes):
+            return not self._tolerates_missed_probes
         has_better = any(not other.is_sick for other in responsive)
         return endpoint.is_sick and not self._tolerates_sickness and has_better
 

@@ -41,9 +41,9 @@ class StreamMonitor:
         self._stopped = Condition(transport.runtime)
         transport.stop_listeners.add(self._stopped.notify_all)
 
-    def add(self, exchange: Exchange) -> None:
+    def add(self, exchange: Exchange, health: WatchHealth) -> None:
         with self._transport.mutex:
-            self._healths[exchange] = WatchHealth(exchange.endpoint)
+            self._healths[exchange] = health
             if self._is_running:
                 return
             self._is_running = True
@@ -251,11 +251,12 @@ class Stream:
         self._stale_in_a_row = 0
         self._token = await self._transport.token.get(now() + self._transport.settings.timeout)
         exchange = self._exchange = self._create_exchange(endpoint)
+        health = WatchHealth(endpoint)
         try:
-            self._monitor.add(exchange)
+            self._monitor.add(exchange, health)
             self._network.start(exchange)
             await self._read_head(exchange)
-            await self._read_events(exchange)
+            await self._read_events(exchange, health)
         finally:
             self._monitor.remove(exchange)
             self._network.release(exchange)
@@ -288,13 +289,15 @@ class Stream:
             raise too_large_error("A response", limit)
         raise error_of_response(exchange.status, exchange.body, is_write=False)
 
-    async def _read_events(self, exchange: Exchange) -> None:
+    async def _read_events(self, exchange: Exchange, health: WatchHealth) -> None:
         parser = EventParser(self._transport.settings.max_answer_bytes)
         while self._stale_in_a_row < _MAX_STALE_IN_A_ROW:
             await self._receive(exchange, until=lambda: exchange.body, timeout=HEARTBEAT_TIMEOUT)
             chunk = bytes(exchange.body)
             exchange.body.clear()
             for name, data, event_id in parser.add(chunk):
+                if name == "synced":
+                    health.record_sync()
                 if name == "loading":
                     self._note_progress()
                 elif event := decode_event(name, data, event_id):

@@ -45,6 +45,8 @@ class Client:
                 endpoints[at].end_probe(is_answered=False)
             case "watch", at:
                 self.watch = WatchHealth(endpoints[at])
+            case ["sync"]:
+                self.watch.record_sync()
             case _:
                 assert self.verdict(step[:-1]) == step[-1], step
 

@@ -95,7 +95,8 @@ def test_a_mirror_leaves_a_frozen_node_and_drops_the_keys_that_a_resync_does_not
     two.send(event("resync", id="3"), put("a"), put("c"), event("synced", id="4"))
     changes: list[tuple[str, Entry | None]] = []
     statuses: list[MirrorStatus] = []
-    with Kvorum(one.url, two.url, timeout=LONG) as kv:
+    # A synced watch does not wait for a probe to time out.
+    with Kvorum(one.url, two.url, timeout=LONG, connect_timeout=LONG) as kv:
         mirror = kv.mirror(
             on_change=lambda key, entry: changes.append((key, entry)), on_status=statuses.append
         )

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -95,13 +96,15 @@ public final class HealthChecks {
     /**
      * Monitors the endpoint of a watch until the result is cancelled.
      *
+     * @param isLoading whether the endpoint has accepted the watch, but has not synced it yet. The watch then leaves only if
+     *     a probe fails or reports sickness. A node that loads a large prefix has pauses, and the next would start over
      * @param leave called at most once, with the reason why the watch should reconnect
      */
-    public Scheduler.Cancellable watch(Endpoint endpoint, Consumer<String> leave) {
+    public Scheduler.Cancellable watch(Endpoint endpoint, BooleanSupplier isLoading, Consumer<String> leave) {
         Check check = checkOf(endpoint);
         // A watch that starts at an unhealthy endpoint has usually found no better one, and must not be told to leave
         // again and again.
-        Watcher watcher = new Watcher(leave, endpoints.isInTrouble(endpoint));
+        Watcher watcher = new Watcher(isLoading, leave, endpoints.isInTrouble(endpoint));
         check.watchers.add(watcher);
         scheduler.soon(check::startTicking);
         return () -> check.watchers.remove(watcher);
@@ -140,10 +143,12 @@ public final class HealthChecks {
     }
 
     private static final class Watcher {
+        private final BooleanSupplier isLoading;
         private final Consumer<String> leave;
         private boolean toleratesTrouble;
 
-        Watcher(Consumer<String> leave, boolean toleratesTrouble) {
+        Watcher(BooleanSupplier isLoading, Consumer<String> leave, boolean toleratesTrouble) {
+            this.isLoading = isLoading;
             this.leave = leave;
             this.toleratesTrouble = toleratesTrouble;
         }
@@ -239,9 +244,13 @@ public final class HealthChecks {
 
         private void tick() {
             boolean isWorse = endpoints.isBetter(endpoints.inOrder().get(0), endpoint);
+            boolean passesProbes = !wasCutOff && !endpoints.stats(endpoint).saysSick();
             for (Watcher watcher : watchers) {
                 watcher.toleratesTrouble &= isWorse;
-                if (isWorse && (!watcher.toleratesTrouble || endpoints.isSilent(endpoint))) {
+                if (passesProbes && watcher.isLoading.getAsBoolean()) {
+                    // The backoff that a pause has caused may outlast the load.
+                    watcher.toleratesTrouble = isWorse;
+                } else if (isWorse && (!watcher.toleratesTrouble || endpoints.isSilent(endpoint))) {
                     dismiss(watcher, "the node is unhealthy");
                 }
             }

@@ -28,6 +28,7 @@ class HealthChecksTest {
 
     private final Map<Endpoint, String> sickness = new HashMap<>();
     private final List<String> reasonsToLeave = new ArrayList<>();
+    private boolean isLoading;
 
     private Future<HealthChecks.Report> probe(Endpoint endpoint) {
         Promise<HealthChecks.Report> report = Promise.promise();
@@ -60,7 +61,7 @@ class HealthChecksTest {
 
     @Test
     void an_idle_watch_leaves_a_frozen_endpoint_within_a_second() {
-        checks.watch(A, reasonsToLeave::add);
+        checks.watch(A, () -> isLoading, reasonsToLeave::add);
         time.advance(5_110);
         assertThat(reasonsToLeave).isEmpty();
         roundTrips.remove(A);
@@ -69,11 +70,43 @@ class HealthChecksTest {
     }
 
     @Test
+    void a_watch_stays_at_an_endpoint_that_paused_while_it_was_loading() {
+        isLoading = true;
+        roundTrips.put(A, 500);
+        checks.watch(A, () -> isLoading, reasonsToLeave::add);
+        time.advance(450);
+        assertThat(endpoints.isSilent(A)).isTrue();
+
+        roundTrips.put(A, 1);
+        time.advance(160);
+        isLoading = false;
+        assertThat(endpoints.isInTrouble(A)).isTrue();
+        time.advance(5_000);
+        assertThat(reasonsToLeave).isEmpty();
+    }
+
+    @Test
+    void a_loading_watch_leaves_a_frozen_endpoint_when_a_probe_times_out() {
+        roundTrips.remove(A);
+        checks.watch(A, () -> true, reasonsToLeave::add);
+        time.advance(1_200);
+        assertThat(reasonsToLeave).containsExactly("no answer");
+    }
+
+    @Test
+    void a_loading_watch_leaves_a_sick_endpoint() {
+        sickness.put(A, "disk-hung");
+        checks.watch(A, () -> true, reasonsToLeave::add);
+        time.advance(300);
+        assertThat(reasonsToLeave).containsExactly("the node is unhealthy");
+    }
+
+    @Test
     void without_a_better_endpoint_a_watch_stays_at_a_full_node_but_not_at_an_isolated_one() {
         roundTrips.remove(B);
         endpoints.failed(B, 0);
         sickness.put(A, "disk-full");
-        checks.watch(A, reasonsToLeave::add);
+        checks.watch(A, () -> isLoading, reasonsToLeave::add);
         time.advance(5_000);
         assertThat(reasonsToLeave).isEmpty();
         sickness.put(A, "isolated");
@@ -85,7 +118,7 @@ class HealthChecksTest {
     void a_sick_node_is_restored_only_when_it_no_longer_says_so_and_probes_end_with_the_last_watch() {
         sickness.put(A, "disk-hung");
         endpoints.heard(A, true);
-        Scheduler.Cancellable watch = checks.watch(B, reasonsToLeave::add);
+        Scheduler.Cancellable watch = checks.watch(B, () -> isLoading, reasonsToLeave::add);
         time.advance(5_000);
         assertThat(endpoints.inOrder()).containsExactly(B, A);
         sickness.clear();
