@@ -23,7 +23,7 @@ import picocli.CommandLine;
 /** Every example in the document and in the help texts is a command line that is understood. */
 class CliDocumentationTest {
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|(\\S+)");
-    private static final Set<String> SHELL = Set.of("|", ">", "2>&1;");
+    private static final Set<String> SHELL = Set.of("|", "&&", ">", "2>&1;");
 
     private static CommandLine kvorum() {
         Console console = Console.of(
