@@ -142,7 +142,9 @@ function merge({ seen, own, stored }) {
 }
 function mergeCookie(seen, own, stored) {
   if (!hasSameSettings(own, seen)) return own;
-  return own?.expires !== seen?.expires && hasSameSettings(own, stored) ? own : stored;
+  if (own?.expires === seen?.expires || !hasSameSettings(own, stored)) return stored;
+  const isOvertaken = stored?.expires !== seen?.expires && Date.parse(stored?.expires) > Date.parse(own?.expires);
+  return isOvertaken ? stored : own;
 }
 function hasSameSettings(one, other) {
   const times = { expires: void 0, originalMaxAge: void 0 };
@@ -435,10 +437,15 @@ function snapshot(value) {
   return value && JSON.parse(JSON.stringify(value));
 }
 function respond(callback, work) {
-  const result = work();
+  const result = work().catch((error) => Promise.reject(asServerError(error)));
   if (callback) return void result.then((value) => callback(null, value), callback);
   result.catch((error) => console.error("kvorum: a call of the session store failed:", error));
   return result;
+}
+function asServerError(error) {
+  if (!error?.problem) return error;
+  const copy = new error.constructor(error.message, error.problem, { cause: error });
+  return Object.assign(copy, { status: 500 });
 }
 // Annotate the CommonJS export names for ESM import in node:
 0 && (module.exports = {

@@ -230,9 +230,20 @@ function snapshot(value) {
  * @returns {Promise<T> | undefined}
  */
 function respond(callback, work) {
-  const result = work();
+  const result = work().catch((error) => Promise.reject(asServerError(error)));
   if (callback) return void result.then((value) => callback(null, value), callback);
   // Express drops the promise of req.session.destroy(), whose failure must not end the process.
   result.catch((error) => console.error('kvorum: a call of the session store failed:', error));
   return result;
+}
+
+/**
+ * Express responds with an error's status, but a node's 401 or 413 is not the browser's fault.
+ * The error is copied, because other calls of the client may have failed with the same object.
+ * @param {any} error
+ */
+function asServerError(error) {
+  if (!error?.problem) return error;
+  const copy = new error.constructor(error.message, error.problem, { cause: error });
+  return Object.assign(copy, { status: 500 });
 }

@@ -30,7 +30,11 @@ export function merge({ seen, own, stored }) {
  */
 function mergeCookie(seen, own, stored) {
   if (!hasSameSettings(own, seen)) return own;
-  return own?.expires !== seen?.expires && hasSameSettings(own, stored) ? own : stored;
+  if (own?.expires === seen?.expires || !hasSameSettings(own, stored)) return stored;
+  // Express renews a cookie when it sends the headers, which a stream may have done hours ago.
+  const isOvertaken =
+    stored?.expires !== seen?.expires && Date.parse(stored?.expires) > Date.parse(own?.expires);
+  return isOvertaken ? stored : own;
 }
 
 /**

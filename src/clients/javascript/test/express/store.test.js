@@ -178,6 +178,21 @@ for (const resave of [false, true]) {
   });
 }
 
+test('the end of a long response does not expire a session that another request has renewed', async (t) => {
+  const { request, elsewhere, cookie, assertLasts } = await shop(t, { rolling: true });
+  await request(cookie, async (req, res) => {
+    // Express renews the cookie when it sends the headers, but tells the store only at the end.
+    const past = Date.now() - 2 * HOUR;
+    const clock = t.mock.method(Date, 'now', () => past).mock;
+    res.flushHeaders();
+    clock.restore();
+    await elsewhere(cookie, put({ cart: 'tea' }));
+    res.json = (/** @type {object} */ data) => res.end(JSON.stringify(data));
+  });
+  assert.deepEqual((await request(cookie)).data, { user: 'ada', cart: 'tea' });
+  await assertLasts(60);
+});
+
 test("a slow request's saves keep what another has added, changed and deleted", async (t) => {
   const { request, elsewhere, cookie } = await shop(t);
   await request(cookie, put({ theme: 'light', coupon: 'x' }));
@@ -238,6 +253,15 @@ test('an outage is an error, and never an empty session', async (t) => {
   const request = await serve(t, express().use(session({ store, secret: 'secret', resave: false, saveUninitialized: false })));
   await assert.rejects(request(cookie), /UnavailableError/);
   await assert.rejects(call(store, 'destroy', 'a'), KvorumError);
+});
+
+test("the status of a node's refusal does not reach the browser", async (t) => {
+  const { cookie } = await shop(t);
+  const store = new KvorumStore(connect(t, [await mock(t, problem(401, 'unauthenticated'))]));
+  const request = await serve(t, express().use(session({ store, secret: 'secret', resave: false, saveUninitialized: false })));
+  await assert.rejects(request(cookie), { message: /^500: .*Refused as unauthenticated/s });
+  const error = await call(store, 'get', 'a').catch((failure) => failure);
+  assert.deepEqual([error.code, error.status, error.problem.status], ['unauthenticated', 500, 401]);
 });
 
 test('a refused write is an error, which is logged if there is no callback', async (t) => {
