@@ -1820,9 +1820,10 @@ function toResult({ operation, write }, document, text) {
 // src/attempt.js
 var BATCH_HEADERS = {
   "Content-Type": "application/x-ndjson",
-  Accept: `application/x-ndjson, ${DETACHED_TYPE}`,
+  Accept: "application/x-ndjson",
   "X-Kvorum-Buffer": "true"
 };
+var ACCEPT_DETACHED = `${BATCH_HEADERS.Accept}, ${DETACHED_TYPE}`;
 var LARGE_REQUEST_BYTES = 4096;
 var FAST_BYTES_PER_MILLI = 2e3;
 var SLOW_BYTES_PER_MILLI = 64;
@@ -2004,6 +2005,7 @@ var Attempt = class {
     this.#mayOutliveCalls = !this.holdTime && bytes <= MAX_ABANDONED_BYTES && calls.every(({ write }) => !write || write.canRepeat);
     const headers = { ...BATCH_HEADERS, ...this.#options.headers, ...calls[0].queue?.headers() };
     if (calls.length > 1) headers["X-Kvorum-Order"] = "any";
+    if (!this.#cluster.usesFetch) headers.Accept = ACCEPT_DETACHED;
     const sentAt = now();
     await this.#exchange.send("/kv", { method: "POST", headers, body });
     if (!this.holdTime) {

@@ -31,9 +31,10 @@ import { REFUSED_ID_CODES } from './writes.js';
 
 const BATCH_HEADERS = {
   'Content-Type': 'application/x-ndjson',
-  Accept: `application/x-ndjson, ${DETACHED_TYPE}`,
+  Accept: 'application/x-ndjson',
   'X-Kvorum-Buffer': 'true',
 };
+const ACCEPT_DETACHED = `${BATCH_HEADERS.Accept}, ${DETACHED_TYPE}`;
 /** The duration of a larger request says more about the network than about the node. */
 const LARGE_REQUEST_BYTES = 4096;
 // A window assumes a fast network, because a failover has to wait for it to close. A hedge assumes
@@ -249,6 +250,8 @@ export class Attempt {
     /** @type {Record<string, string>} */
     const headers = { ...BATCH_HEADERS, ...this.#options.headers, ...calls[0].queue?.headers() };
     if (calls.length > 1) headers['X-Kvorum-Order'] = 'any';
+    // A wrapper of fetch may rebuild the response from its text, which would change raw bytes.
+    if (!this.#cluster.usesFetch) headers.Accept = ACCEPT_DETACHED;
 
     const sentAt = now();
     await this.#exchange.send('/kv', { method: 'POST', headers, body });

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { runInNewContext } from 'node:vm';
 import { Kvorum } from 'kvorum';
 import { parse, stringify } from '../src/json.js';
-import { LineSplitter } from '../src/responses.js';
+import { DETACHED_TYPE, LineSplitter } from '../src/responses.js';
 import { all, connect, mock } from './support.js';
 
 const LONG = '1.123456789012345678';
@@ -168,6 +168,16 @@ test('a truncated value is no result', () => {
     const splitter = new LineSplitter({ limit: 1000, isDetached: true });
     assert.deepEqual([splitter.add(RESULTS.subarray(0, length)), splitter.end()], [[], { text: '' }]);
   }
+});
+
+test('no value is detached for a fetch, whose wrapper may rebuild the response from its text', async (t) => {
+  const node = await mock(t);
+  /** @type {unknown[]} */
+  const accepted = [];
+  node.server.on('request', ({ method, headers }) => method === 'POST' && accepted.push(headers.accept));
+  await connect(t, [node], { fetch: (url, init) => fetch(url, init) }).get('k');
+  await connect(t, [node]).get('k');
+  assert.deepEqual(accepted, ['application/x-ndjson', `application/x-ndjson, ${DETACHED_TYPE}`]);
 });
 
 test('arguments that could be misread are refused before anything is sent', async (t) => {
