@@ -113,8 +113,8 @@ final class WatchMutants {
                             "own.equals(announcedBy(node))",
                             "own.equals(announcedBy(node)) || dirtyFor.get(context.settings().self()).voterList() != null")
                     .caughtByTest(
-                            "sim.WatchSimulationTest#events_are_monotonic_synced_is_accurate_and_mirrors_converge",
-                            NEEDS_FOLLOWER),
+                            RESERVED + "write_of_a_slow_round_is_delivered_once_it_is_chosen_without_a_read",
+                            "the other votes must be late"),
             Mutant.of("local-read-below-promise", "A view shows a reserved record that is older than its promise.")
                     .in(RULES, "state.promised().compareTo(state.maxTimestamp()) > 0", "false")
                     .caughtByTest(
@@ -128,7 +128,7 @@ final class WatchMutants {
             Mutant.of("load-ignores-digests", "A new view counts replicas that list different records as agreeing.")
                     .in(LOAD, "!tally.digest().equals(notice.digest()) || ", "")
                     .caughtByTest(
-                            LOADS + "own_record_is_not_sent_if_the_other_replicas_list_a_later_one",
+                            LOADS + "own_record_is_not_sent_if_another_replica_lists_a_later_one",
                             "the serving node must be stale"),
             Mutant.of("load-keeps-unproven-keys", "A new view sends records that fewer than W replicas have listed.")
                     .in("replication/watch/SyncBarrier.java", "view.load().end();", "")

@@ -184,6 +184,11 @@ final class Subscription {
         if (ofSweep != sweep || state != State.SWEEPING) {
             return;
         }
+        if (after != null && view.followers().isEmpty()) {
+            // The client may have moved on, and the node that it waits at needs this member's time.
+            context.scheduler().after(RETRY_MILLIS, () -> page(ofSweep, after));
+            return;
+        }
         overtaking.clear();
         // Use this node's clock, or a value that has expired only by the member's clock would be missing from the view.
         Sweep request = new Sweep(

@@ -111,10 +111,11 @@ class LoadSchedulesTest {
     }
 
     @Test
-    void own_record_is_not_sent_if_the_other_replicas_list_a_later_one() {
+    void own_record_is_not_sent_if_another_replica_lists_a_later_one() {
         WatchScript script = new WatchScript();
         script.writeAll(1, KEY, PUT);
-        script.drop(calls("replicate").to(1));
+        // A third list would have the key read anyway, since it would differ from a key that counts as proven.
+        script.drop(calls("replicate").to(1), calls("sweep").to(3));
         script.write(2, KEY, PUT);
 
         assertThat(script.awaitSynced(connect(script))).containsExactly("resync", "put a/key=2", "synced");
@@ -193,6 +194,26 @@ class LoadSchedulesTest {
 
         assertThat(follower.syncedNanos()).isPositive();
         assertThat(follower.mirror().writeNumbers(key)).isEmpty();
+    }
+
+    @Test
+    void load_rests_while_nobody_follows_and_misses_no_write_of_that_time() {
+        WatchScript script = paging(3, 0);
+        fill(script);
+        script.hold(calls("sweep"));
+        SimFollower gone = connect(script);
+        script.advance(100);
+        gone.disconnect();
+        script.advance(100);
+        script.release();
+        script.advance(3_000);
+        assertThat(script.cluster().calls("sweep")).as("first pages").isBetween(1L, 3L);
+
+        script.writeAll(1, PREFIX + 0, PUT);
+        assertThat(script.awaitSynced(connect(script)))
+                .filteredOn(event -> event.startsWith("put"))
+                .hasSize(KEYS)
+                .contains("put a/0=2");
     }
 
     @Test
