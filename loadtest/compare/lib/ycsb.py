@@ -51,7 +51,7 @@ def run(context: Any) -> None:
         for store in stores:
             prepare(store, rows, options)
         for row in rows:
-            settle_seconds = options.settle * (FIRST_ROW_SETTLES if row is rows[0] else 1)
+            settle_seconds = options.settle * (FIRST_ROW_SETTLES if not results else 1)
             cells = in_turns(stores, row, settle_seconds, options)
             results.append({"row": row.name, "figure": row.figure, "further_figures": row.further_figures, "cells": cells})
             context.save({"rows": results})

@@ -1,4 +1,4 @@
-"""The rows of the mode ycsb, in the order in which they run. ycsb/Workloads.java takes their arguments."""
+"""The rows of the mode ycsb, in the order in which a pattern runs them. ycsb/Workloads.java takes their arguments."""
 
 import dataclasses
 import fnmatch
@@ -78,4 +78,5 @@ ROWS = (
 
 
 def matching(patterns: list[str]) -> list[Row]:
-    return [row for row in ROWS if any(fnmatch.fnmatchcase(row.name, pattern) for pattern in patterns)]
+    """In the order of the patterns, so that two rows can take turns."""
+    return [row for pattern in patterns for row in ROWS if fnmatch.fnmatchcase(row.name, pattern)]
