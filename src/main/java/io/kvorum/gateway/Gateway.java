@@ -236,6 +236,11 @@ public final class Gateway {
                 .recover(failure -> Future.failedFuture(RequestRules.asReadFailure(failure)));
     }
 
+    /** Whether the caller has the right to write the key. */
+    public boolean mayWrite(Caller caller, String key) {
+        return caller.rights().mayWrite(key);
+    }
+
     /** Lists the matching keys that the caller may read. */
     public ListWalk list(Caller caller, RequestOptions options) {
         return new ListWalk(bus, rules, clock, options, caller.listable(ListRequest.prefix(options)));

@@ -26,7 +26,7 @@ public final class ExplainRoutes {
         String key = RequestKeys.decode(exchange.rawKey(), rules);
         exchange.requireNoParameters();
         Accept.of(exchange).require(MediaType.JSON_NAME);
-        boolean writable = exchange.caller().rights().mayWrite(key);
+        boolean writable = gateway.mayWrite(exchange.caller(), key);
         return gateway.explain(exchange.caller(), key).map(told -> Answer.json(ExplainJson.write(told, writable)));
     }
 }
