@@ -5,10 +5,10 @@ which then follows the line as it is.
 """
 
 import json
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from ._errors import Json
+from ._errors import MALFORMED, Json
 from ._values import read_detached
 
 DETACHED_TYPE = "application/vnd.kvorum.detached"
@@ -43,6 +43,8 @@ class ResultReader:
         return self._position >= self._count and len(self._body) > self._max_bytes
 
     def read_all_but_last(self) -> Iterator[Line]:
+        if self._position < self._count:
+            yield from self._read_lines_at_once()
         while self._position < self._count and self._read_line() and self._read_value():
             line, self._line = self._line, None
             self._position += 1
@@ -58,6 +60,25 @@ class ResultReader:
         if not (self._read_line() and self._read_value() and self._line):
             raise ValueError("the last result is incomplete")
         return self._line
+
+    def _read_lines_at_once(self) -> Iterable[Line]:
+        """Parses the lines as one array, in half the time. Reads none if any needs attention."""
+        if self._value_bytes or self.dropped:
+            return ()
+        end = self._body.rfind(b"\n", self._scanned_bytes) + 1
+        if not 0 < end <= self._max_bytes or self._body.find(b'"bytes"', 0, end) >= 0:
+            return ()
+        try:
+            *texts, rest = self._body[:end].decode().split("\n", self._count - self._position)
+            documents = json.loads(f"[{','.join(texts)}]")
+            positions = range(self._position, self._position + len(texts))
+            lines = list(map(Line._make, zip(positions, documents, texts, strict=True)))
+        except MALFORMED:
+            return ()
+        self._body[:end] = rest.encode()
+        self._position += len(lines)
+        self._scanned_bytes = 0
+        return lines
 
     def _read_line(self) -> bool:
         """Returns whether the current line has been consumed."""

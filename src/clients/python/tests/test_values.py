@@ -128,6 +128,13 @@ def test_detached_values_are_found_wherever_the_response_is_cut(limit: int) -> N
         assert bool(reader.dropped) == (limit < 1000)
 
 
+def test_the_results_before_a_malformed_line_count() -> None:
+    body = bytearray(b'{"value":1}\n{"value":2},{"value":3}\n')
+    lines = ResultReader(body, count=4, max_bytes=1000, is_detached=False).read_all_but_last()
+    assert next(lines).document == {"value": 1}
+    pytest.raises(ValueError, next, lines)
+
+
 def test_a_truncated_value_is_no_result() -> None:
     for length in range(len(RESULT)):
         reader = ResultReader(bytearray(RESULT[:length]), count=1, max_bytes=1000, is_detached=True)
