@@ -545,7 +545,7 @@ var RetryableWrite = class {
     return closes ? Math.max(0, toMillis(closes) - this.#ids.millis()) : 0;
   }
   /**
-   * Records an attempt that is about to be sent, and returns the fields that identify it.
+   * Records an attempt that is about to be sent, and returns the JSON members that identify it.
    * @param {object} attempt
    * @param {object} limits
    * @param {number} limits.window how long a healthy node may take to get to the write
@@ -556,9 +556,10 @@ var RetryableWrite = class {
       throw new Error("A write without an id is never repeated. Report this bug");
     const isFirst = !this.isInDoubt;
     const opens = this.#ids.tick(latest(this.#inDoubt.values()));
+    const opensText = format(opens);
     if (isFirst) {
       this.#birth = this.#ids.knowsTime && this.#idsLeft > 0 ? opens : 0n;
-      this.#id = this.#birth ? `${format(opens)}-${this.#ids.name}` : "";
+      this.#id = this.#birth ? `${opensText}-${this.#ids.name}` : "";
     }
     const wanted = Math.max(this.#minWindow, window * 2 ** Math.min(this.#inDoubt.size, 2));
     const length = Math.max(1, Math.ceil(Math.min(wanted, remaining)));
@@ -567,9 +568,9 @@ var RetryableWrite = class {
     this.#attemptedAt = now();
     if (!this.#id) return void 0;
     this.#done = latest([isFirst ? 0n : this.#done, this.#oldestBirth() - 1n]);
-    const fields = { id: this.#id, done: format(this.#done) };
-    if (isFirst && !this.#cluster.mayResend) fields.first = true;
-    if (closes) fields.window = `${format(opens)}-${format(closes)}`;
+    let fields = `"id":"${this.#id}","done":"${format(this.#done)}"`;
+    if (isFirst && !this.#cluster.mayResend) fields += ',"first":true';
+    if (closes) fields += `,"window":"${opensText}-${format(closes)}"`;
     return fields;
   }
   /**
@@ -1505,8 +1506,8 @@ var queueFullError = () => new UnavailableError(
 var Ticket = class {
   /** @type {UnavailableError | undefined} */
   refusal;
-  /** @type {Waiter[]} */
-  #waiters = [];
+  /** @type {Set<Waiter>} */
+  #waiters = /* @__PURE__ */ new Set();
   /** @param {string[]} keys without duplicates */
   constructor(keys) {
     this.keys = keys;
@@ -1514,7 +1515,11 @@ var Ticket = class {
   /** @param {Waiter} waiter is told if the place is lost, or was already */
   attach(waiter) {
     if (this.refusal) waiter.refuse(this.refusal);
-    else this.#waiters.push(waiter);
+    else this.#waiters.add(waiter);
+  }
+  /** @param {Waiter} waiter */
+  detach(waiter) {
+    this.#waiters.delete(waiter);
   }
   refuse() {
     this.refusal = queueFullError();
@@ -2062,7 +2067,7 @@ var Attempt = class {
     const fields = write?.beginAttempt(this, { window, remaining: deadline.remaining() });
     if (!fields) return `${operation?.line}
 `;
-    return `${operation?.line.slice(0, -1)},${JSON.stringify(fields).slice(1)}
+    return `${operation?.line.slice(0, -1)},${fields}}
 `;
   }
   /**
@@ -3030,6 +3035,7 @@ function checkInteger(name, value) {
 // src/parts.js
 var MAX_PART_ITEMS = 256;
 var MAX_PART_BYTES = 512 * 1024;
+var MAX_OVERLAPPING_PARTS = 4;
 var FAILED_LOGIN_STATUSES = [401, 429];
 var Item = class {
   /**
@@ -3084,6 +3090,7 @@ var Item = class {
   /** @param {import('./call.js').Result} result */
   end(result) {
     this.outcome = new Outcome(this.operation, result);
+    if (this.call) this.#options.ticket?.detach(this.call);
     this.call = void 0;
   }
 };
@@ -3135,7 +3142,10 @@ async function runBatch(dispatcher, operations, options) {
     if (op !== "get") writtenKeys.add(key);
     pendingItems.add(item);
   }
-  const error = await sendParts(items);
+  const mayOverlap = items.every((item) => !item.operation.hasEntry && !item.hasPredecessor);
+  const connections = Math.max(1, dispatcher.cluster.settings.connections - 1);
+  const overlap = mayOverlap ? Math.min(MAX_OVERLAPPING_PARTS, connections) : 1;
+  const error = await sendParts(items, overlap);
   const rest = items.filter((item) => !item.outcome);
   for (const item of rest) if (!item.call) pendingItems.delete(item);
   for (const item of rest) item.end(item.call ? await item.call.result : { error });
@@ -3144,20 +3154,31 @@ async function runBatch(dispatcher, operations, options) {
     item.outcome
   ));
 }
-async function sendParts(items) {
-  for (const part of splitBySize(items).flatMap(splitByKey)) {
-    const calls = part.map((item) => item.start(part));
-    for (let index = 0; index < part.length; index++) {
-      part[index].end(calls[index].finalResult ?? await calls[index].result);
+async function sendParts(items, overlap) {
+  const [first, ...rest] = splitBySize(items).flatMap(splitByKey);
+  const unsent = rest.values();
+  let error = first && await sendPart(first);
+  async function sendRest() {
+    for (const part of unsent) {
+      if (error) return;
+      const partError = await sendPart(part);
+      error ??= partError;
     }
-    const error = part[0].outcome?.failure;
-    const isInvalid = error instanceof RejectedError && !FAILED_LOGIN_STATUSES.includes(error.status);
-    if (!error || isInvalid || calls.some((call) => call.wasAnswered)) continue;
-    return new UnavailableError(
-      `The operation was not sent, because earlier ones in its batch failed: ${error.message}`
-    );
   }
-  return void 0;
+  await Promise.all(Array.from({ length: overlap }, sendRest));
+  return error;
+}
+async function sendPart(part) {
+  const calls = part.map((item) => item.start(part));
+  for (let index = 0; index < part.length; index++) {
+    part[index].end(calls[index].finalResult ?? await calls[index].result);
+  }
+  const error = part[0].outcome?.failure;
+  const isInvalid = error instanceof RejectedError && !FAILED_LOGIN_STATUSES.includes(error.status);
+  if (!error || isInvalid || calls.some((call) => call.wasAnswered)) return void 0;
+  return new UnavailableError(
+    `The operation was not sent, because earlier ones in its batch failed: ${error.message}`
+  );
 }
 function splitBySize(items) {
   const groups = [];

@@ -15,8 +15,8 @@ const queueFullError = () =>
 export class Ticket {
   /** @type {UnavailableError | undefined} */
   refusal;
-  /** @type {Waiter[]} */
-  #waiters = [];
+  /** @type {Set<Waiter>} */
+  #waiters = new Set();
 
   /** @param {string[]} keys without duplicates */
   constructor(keys) {
@@ -26,7 +26,12 @@ export class Ticket {
   /** @param {Waiter} waiter is told if the place is lost, or was already */
   attach(waiter) {
     if (this.refusal) waiter.refuse(this.refusal);
-    else this.#waiters.push(waiter);
+    else this.#waiters.add(waiter);
+  }
+
+  /** @param {Waiter} waiter */
+  detach(waiter) {
+    this.#waiters.delete(waiter);
   }
 
   refuse() {

@@ -313,7 +313,7 @@ export class Attempt {
   #toLine({ operation, write, deadline }, window) {
     const fields = write?.beginAttempt(this, { window, remaining: deadline.remaining() });
     if (!fields) return `${operation?.line}\n`;
-    return `${operation?.line.slice(0, -1)},${JSON.stringify(fields).slice(1)}\n`;
+    return `${operation?.line.slice(0, -1)},${fields}}\n`;
   }
 
   /**

@@ -1,4 +1,5 @@
-// An explicit batch, which is sent as one part after another.
+// An explicit batch, which is sent as one part after another. Deletes of different keys have no
+// order to keep, and no values that would compete for the link. So their parts overlap.
 
 import { RejectedError, UnavailableError } from './errors.js';
 import { Outcome } from './operations.js';
@@ -11,6 +12,8 @@ import { Outcome } from './operations.js';
 const MAX_PART_ITEMS = 256;
 /** This size passes nginx's default limit. */
 const MAX_PART_BYTES = 512 * 1024;
+/** With this many parts in flight, the client, the node and its disk all have work. */
+const MAX_OVERLAPPING_PARTS = 4;
 const FAILED_LOGIN_STATUSES = [401, 429];
 
 /** An operation of an explicit batch. It becomes a call when it starts. */
@@ -72,6 +75,7 @@ export class Item {
   end(result) {
     this.outcome = new Outcome(this.operation, result);
     // A large batch would otherwise keep all its calls in memory.
+    if (this.call) this.#options.ticket?.detach(this.call);
     this.call = undefined;
   }
 }
@@ -143,7 +147,11 @@ export async function runBatch(dispatcher, operations, options) {
     if (op !== 'get') writtenKeys.add(key);
     pendingItems.add(item);
   }
-  const error = await sendParts(items);
+  const mayOverlap = items.every((item) => !item.operation.hasEntry && !item.hasPredecessor);
+  // The application's other calls keep a connection.
+  const connections = Math.max(1, dispatcher.cluster.settings.connections - 1);
+  const overlap = mayOverlap ? Math.min(MAX_OVERLAPPING_PARTS, connections) : 1;
+  const error = await sendParts(items, overlap);
   const rest = items.filter((item) => !item.outcome);
   for (const item of rest) if (!item.call) pendingItems.delete(item);
   for (const item of rest) item.end(item.call ? await item.call.result : { error });
@@ -153,23 +161,39 @@ export async function runBatch(dispatcher, operations, options) {
 /**
  * Returns the error for the remaining items, if it stops early.
  * @param {Item[]} items
+ * @param {number} overlap how many parts may be in flight, once the first has been answered
  */
-async function sendParts(items) {
-  for (const part of splitBySize(items).flatMap(splitByKey)) {
-    const calls = part.map((item) => item.start(part));
-    for (let index = 0; index < part.length; index++) {
-      part[index].end(calls[index].finalResult ?? (await calls[index].result));
+async function sendParts(items, overlap) {
+  const [first, ...rest] = splitBySize(items).flatMap(splitByKey);
+  const unsent = rest.values();
+  let error = first && (await sendPart(first));
+  async function sendRest() {
+    for (const part of unsent) {
+      if (error) return;
+      const partError = await sendPart(part);
+      error ??= partError;
     }
-    const error = part[0].outcome?.failure;
-    const isInvalid =
-      error instanceof RejectedError && !FAILED_LOGIN_STATUSES.includes(error.status);
-    if (!error || isInvalid || calls.some((call) => call.wasAnswered)) continue;
-    // Each further part would wait for its timeout, or count as another failed login.
-    return new UnavailableError(
-      `The operation was not sent, because earlier ones in its batch failed: ${error.message}`,
-    );
   }
-  return undefined;
+  await Promise.all(Array.from({ length: overlap }, sendRest));
+  return error;
+}
+
+/**
+ * Returns an error if further parts are not worth sending.
+ * @param {Item[]} part
+ */
+async function sendPart(part) {
+  const calls = part.map((item) => item.start(part));
+  for (let index = 0; index < part.length; index++) {
+    part[index].end(calls[index].finalResult ?? (await calls[index].result));
+  }
+  const error = part[0].outcome?.failure;
+  const isInvalid = error instanceof RejectedError && !FAILED_LOGIN_STATUSES.includes(error.status);
+  if (!error || isInvalid || calls.some((call) => call.wasAnswered)) return undefined;
+  // Each further part would wait for its timeout, or count as another failed login.
+  return new UnavailableError(
+    `The operation was not sent, because earlier ones in its batch failed: ${error.message}`,
+  );
 }
 
 /** @param {Item[]} items */

@@ -118,6 +118,31 @@ test('only adds that commute share a request, and a later call waits for them', 
   await Promise.all([batch, read]);
 });
 
+for (const [what, last, connections, overlap] of /** @type {const} */ ([
+  ['deletes of different keys', Operation.delete('last'), 32, 4],
+  ['deletes with few connections', Operation.delete('last'), 3, 2],
+  ['deletes that repeat a key', Operation.delete('0'), 32, 1],
+  ['deletes and a take', Operation.take('last'), 32, 1],
+])) {
+  test(`a batch of ${what} has ${overlap} in flight after its first part`, async (t) => {
+    t.mock.timers.enable({ apis: ['setTimeout'] });
+    const { kv, requests, serve } = connectByHand(t, { connections });
+    const batch = kv.batch([...keys(5 * 256).map((key) => Operation.delete(key)), last]);
+    const inFlight = [];
+    for (let part = 0; part < 6; part++) {
+      do {
+        await setImmediate();
+        t.mock.timers.tick(2);
+        await setImmediate();
+      } while (requests.length === 0);
+      inFlight.push(requests.length);
+      await serve();
+    }
+    assert.deepEqual([inFlight[0], Math.max(...inFlight)], [1, overlap]);
+    assert((await batch).every(({ succeeded }) => succeeded));
+  });
+}
+
 test('each add of a batch has the whole timeout if a node runs them one by one', async (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const { kv, requests, advance } = connectByHand(t);

@@ -346,13 +346,15 @@ test('a write under a new name does not lower the done of a retry', () => {
   const [first, retry, limits] = [{}, {}, { window: 100, remaining: 1000 }];
   write.concurrentCalls = new Map([[{ write: other }, null]]);
   writeIds.hear(1_800_000_000_000, performance.now());
-  const done = write.beginAttempt(first, limits)?.done;
+  /** @param {object} attempt */
+  const doneOf = (attempt) => JSON.parse(`{${write.beginAttempt(attempt, limits)}}`).done;
+  const done = doneOf(first);
   writeIds.hear(1_700_000_000_000, performance.now());
   other.beginAttempt({}, limits);
-  assert.equal(write.beginAttempt(retry, limits)?.done, done);
+  assert.equal(doneOf(retry), done);
   write.recordNotApplied(first);
   write.recordNotApplied(retry);
-  assert(write.beginAttempt({}, limits)?.done < done);
+  assert(doneOf({}) < done);
 });
 
 test('only integers that a number would round become bigints', () => {

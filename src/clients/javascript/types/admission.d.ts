@@ -7,6 +7,8 @@ export class Ticket {
     keys: string[];
     /** @param {Waiter} waiter is told if the place is lost, or was already */
     attach(waiter: Waiter): void;
+    /** @param {Waiter} waiter */
+    detach(waiter: Waiter): void;
     refuse(): void;
     #private;
 }

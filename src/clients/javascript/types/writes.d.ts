@@ -47,7 +47,7 @@ export class RetryableWrite {
     /** Returns the time until the last window closes. */
     remainingWindow(): number;
     /**
-     * Records an attempt that is about to be sent, and returns the fields that identify it.
+     * Records an attempt that is about to be sent, and returns the JSON members that identify it.
      * @param {object} attempt
      * @param {object} limits
      * @param {number} limits.window how long a healthy node may take to get to the write
@@ -56,7 +56,7 @@ export class RetryableWrite {
     beginAttempt(attempt: object, { window, remaining }: {
         window: number;
         remaining: number;
-    }): Json | undefined;
+    }): string | undefined;
     /**
      * Returns whether this success ends the write.
      * @param {object} attempt
@@ -82,5 +82,4 @@ export class RetryableWrite {
     afterWindows(callback: () => void): void;
     #private;
 }
-import type { Json } from './errors.js';
 import type { KvorumError } from './errors.js';

@@ -3,6 +3,7 @@
 import logging
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
+from itertools import islice
 from operator import itemgetter
 from typing import Any
 from urllib.parse import quote, urlencode
@@ -11,6 +12,7 @@ from ._admission import Ticket
 from ._errors import KvorumError, RejectedError, UnavailableError, UnknownOutcomeError
 from ._operations import Operation, Outcome, outcome_of
 from ._request import Request, create_part, deadlines_of
+from ._runtime import Condition
 from ._session import Session
 from ._values import decode_entry
 
@@ -19,7 +21,12 @@ _logger = logging.getLogger("kvorum")
 # A node runs this many items at once, and the size passes nginx's default limit.
 _MAX_PART_ITEMS = 256
 _MAX_PART_BYTES = 512 << 10
+# With this many parts in flight, the client, the node and its disk all have work.
+_MAX_OVERLAPPING_PARTS = 4
 _PAGE_SIZE = 1000
+
+# Requests by their index in the batch.
+_Part = dict[int, Request]
 
 
 async def run_batch(
@@ -30,17 +37,17 @@ async def run_batch(
     Tasks start in the order of the program, while calls of different threads have no order.
     """
 
-    def requests_of(part: list[int]) -> dict[int, Request]:
+    def requests_of(part: list[int]) -> _Part:
         requests = create_part(session.transport, timeout, [operations[index] for index in part])
         return dict(zip(part, requests, strict=True))
 
     async def run() -> list[Outcome]:
         unsent = map(requests_of, _split(operations))
         if not keeps_order:
-            return await _run_parts(session, ticket, operations, unsent)
+            return await _Sender(session, ticket, operations, unsent).run()
         parts = list(unsent)
         with session.reserve_turns([request for part in parts for request in part.values()]):
-            return await _run_parts(session, ticket, operations, parts)
+            return await _Sender(session, ticket, operations, parts).run()
 
     if not all(isinstance(operation, Operation) for operation in operations):
         raise TypeError("A batch takes operations such as Operation.get(key)")
@@ -48,33 +55,86 @@ async def run_batch(
     return await session.admit(run, ticket)
 
 
-async def _run_parts(
-    session: Session,
-    ticket: Ticket,
-    operations: list[Operation],
-    parts: Iterable[dict[int, Request]],
-) -> list[Outcome]:
-    outcomes: dict[int, Outcome] = {}
-    not_sent = None
-    for part in parts:
-        requests = list(part.values())
-        # Each part has the whole timeout.
-        for deadline in deadlines_of(requests):
-            deadline.restart()
-        await session.send(requests, ticket)
+class _Sender:
+    """Sends a batch's parts one after another.
+
+    Deletes of different keys have no order to keep, and no values that would compete for the link.
+    So their parts overlap, once the first has been answered.
+    """
+
+    def __init__(
+        self, session: Session, ticket: Ticket, operations: list[Operation], parts: Iterable[_Part]
+    ) -> None:
+        self._session = session
+        self._ticket = ticket
+        self._operations = operations
+        self._unsent = iter(parts)
+        self._in_flight: dict[int, _Part] = {}
+        self._part_ended = Condition(session.runtime)
+        self._outcomes: dict[int, Outcome] = {}
+        self._not_sent: UnavailableError | None = None
+
+    async def run(self) -> list[Outcome]:
+        try:
+            await self._send_rest(limit=1)
+            for _ in range(self._count_overlapping() - 1):
+                self._session.runtime.spawn(self._send_rest, name="kvorum-batch")
+            await self._send_rest()
+            await self._part_ended.wait_for(lambda: not self._in_flight)
+        except BaseException:
+            self._abandon()
+            raise
+        return [
+            self._outcomes.get(index) or Outcome(operation.key, self._not_sent, None)
+            for index, operation in enumerate(self._operations)
+        ]
+
+    def _count_overlapping(self) -> int:
+        operations = self._operations
+        if len(self._ticket.keys) < len(operations) or any(each.has_entry for each in operations):
+            return 1
+        # The application's other calls keep a connection.
+        connections = self._session.settings.connections - 1
+        return min(_MAX_OVERLAPPING_PARTS, connections, len(operations) // _MAX_PART_ITEMS)
+
+    async def _send_rest(self, limit: int | None = None) -> None:
+        for part in islice(iter(self._take, None), limit):
+            requests = list(part.values())
+            try:
+                # Each part has the whole timeout.
+                for deadline in deadlines_of(requests):
+                    deadline.restart()
+                await self._session.send(requests, self._ticket)
+            finally:
+                self._end(part)
+
+    def _take(self) -> _Part | None:
+        with self._session.transport.mutex:
+            part = None if self._not_sent else next(self._unsent, None)
+            if part:
+                self._in_flight[id(part)] = part
+            return part
+
+    def _end(self, part: _Part) -> None:
         for index, request in part.items():
+            request.give_up()
             assert request.result is not None
-            outcomes[index] = outcome_of(operations[index], request.result)
-        if all(map(_stops_batch, requests)):
-            not_sent = UnavailableError(
+            self._outcomes[index] = outcome_of(self._operations[index], request.result)
+        if all(map(_stops_batch, part.values())):
+            self._not_sent = UnavailableError(
                 "The operation was not sent, because earlier ones in its batch failed: "
-                f"{requests[0].result}"
+                f"{next(iter(part.values())).result}"
             )
-            break
-    return [
-        outcomes.get(index) or Outcome(operation.key, not_sent, None)
-        for index, operation in enumerate(operations)
-    ]
+        del self._in_flight[id(part)]
+        self._part_ended.notify_all()
+
+    def _abandon(self) -> None:
+        """Keeps the background from sending anything after the caller has left."""
+        with self._session.transport.mutex:
+            self._unsent = iter(())
+            for part in self._in_flight.copy().values():
+                for request in part.values():
+                    request.give_up()
 
 
 def _split(operations: list[Operation]) -> Iterator[list[int]]:

@@ -69,6 +69,11 @@ class Operation:
         """Whether it is an add or a rate limit, any number of which share a round."""
         return "add" in self.options or "rate" in self.options
 
+    @property
+    def has_entry(self) -> bool:
+        """Whether a success has an entry, as that of a delete has not."""
+        return self.op != "delete" or "take" in self.options
+
     def commutes_with(self, other: Operation) -> bool:
         """Whether both are adds that have the same effect on a key in either order."""
         options = self.options
@@ -212,7 +217,7 @@ def outcome_of(operation: Operation, result: Result) -> Outcome:
         return Outcome(operation.key, None, None, decision)
     if isinstance(result, KvorumError):
         return Outcome(operation.key, None if result.code == "not_found" else result, None)
-    if operation.op == "delete" and "take" not in operation.options:
+    if not operation.has_entry:
         return Outcome(operation.key, None, None)
     if operation.op != "put":
         return Outcome(operation.key, None, decode_entry(result))

@@ -150,8 +150,9 @@ class Write:
         assert self.can_repeat, "a write without an id is never repeated"
         repeats = len(self._in_doubt)
         start = self._ids.tick(after=self._last_window_end())
+        start_text = unpacked(start)
         if not repeats:
-            self._choose_id(birth=start)
+            self._choose_id(start, start_text)
         self._begun_at = now()
         self._in_doubt[attempt] = 0
         if not self._id:
@@ -166,9 +167,9 @@ class Write:
             wanted = max(self._min_window, window * 2 ** min(repeats, 2))
             # A window beyond the call's deadline would only delay later writes.
             length = max(_SHORTEST_WINDOW, min(wanted, time_left))
-            end = ((start >> _COUNTER_BITS) + int(length * 1000)) << _COUNTER_BITS
-            self._in_doubt[attempt] = end
-            fields += f',"window":"{unpacked(start)}-{unpacked(end)}"'
+            end_millis = (start >> _COUNTER_BITS) + int(length * 1000)
+            self._in_doubt[attempt] = end_millis << _COUNTER_BITS
+            fields += f',"window":"{start_text}-{end_millis}.00000"'
         return fields
 
     def refused(self, attempt: object) -> None:
@@ -216,9 +217,9 @@ class Write:
         """Allows further attempts after end()."""
         self._ids.register(self._key, self, packed(self._id.partition("-")[0]))
 
-    def _choose_id(self, birth: int) -> None:
+    def _choose_id(self, birth: int, birth_text: str) -> None:
         if self._ids.knows_time and self._refused_ids < MAX_REFUSED_IDS:
-            self._id = f"{unpacked(birth)}-{self._ids.name}"
+            self._id = f"{birth_text}-{self._ids.name}"
             self._ids.register(self._key, self, birth)
         else:
             self._id = ""

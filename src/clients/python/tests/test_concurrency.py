@@ -13,6 +13,7 @@ from conftest import LONG, Mock, MockNode, problem, until
 from kvorum import AsyncKvorum, Kvorum, Operation, UnavailableError, UnknownOutcomeError
 from kvorum._fairness import UpdatePacing
 from kvorum._request import Request
+from kvorum._session import Session
 from kvorum._time import now
 
 
@@ -442,6 +443,52 @@ def test_each_add_of_a_batch_has_the_whole_timeout_if_a_node_runs_them_one_by_on
     with Kvorum(node.url, timeout=LONG) as kv:
         assert all(outcome.succeeded for outcome in kv.batch([Operation.add("k")] * 4))
     assert len(node.batches) == 1
+
+
+DELETES = [Operation.delete(str(number)) for number in range(6 * 256)]
+
+
+@pytest.mark.parametrize(
+    ("last", "connections", "overlap"),
+    [
+        (Operation.delete("last"), 32, 4),
+        (Operation.delete("last"), 3, 2),
+        (Operation.delete("0"), 32, 1),
+        (Operation.take("last"), 32, 1),
+    ],
+)
+def test_only_deletes_of_different_keys_overlap_and_a_cancellation_ends_them_all(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch, last: Operation, connections: int, overlap: int
+) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG, connections=connections) as kv:
+            batch = asyncio.create_task(kv.batch([*DELETES, last]))
+            await asyncio.to_thread(until, lambda: len(node.batches) > overlap)
+            batch.cancel()
+            await asyncio.wait([batch])
+            assert len(started) == (1 + overlap) * 256
+            assert all(map(Request.has_ended, started))
+
+    async def record(session: Session, requests: list[Request], ticket: Any) -> None:
+        started.extend(requests)
+        await send(session, requests, ticket)
+
+    started: list[Request] = []
+    send = Session.send
+    monkeypatch.setattr(Session, "send", record)
+    node = mock("ok", "hold")
+    asyncio.run(main())
+
+
+@pytest.mark.parametrize("has_threads", [True, False])
+def test_each_overlapping_delete_has_its_outcome(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch, has_threads: bool
+) -> None:
+    if not has_threads:
+        monkeypatch.setattr("kvorum._io.blocking.start_thread", lambda *_, name: None)
+    with Kvorum(mock("ok", problem(403, "forbidden")).url, timeout=LONG) as kv:
+        statuses = [each.failure and each.failure.status for each in kv.batch(DELETES)]
+    assert statuses == [None] * 256 + [403] * (5 * 256)
 
 
 def test_a_read_follows_the_last_part_of_an_earlier_batch_however_long_that_takes(
