@@ -79,11 +79,10 @@ public final class KvLock implements Lock, Unlockable {
      * Stops holding the lock, but keeps others out, so that any process can continue with {@link KvSharedData#attachLock}.
      * Whatever the result, a later release does nothing.
      *
-     * @param ttl how long the lock waits to be attached. No margin is added, but the rest of {@link LockOptions#atLeast()} is
-     *     covered
-     * @return the secret that attaches the lock once. If the future fails, the lock is released instead. It fails with
-     *     {@link KvLockLostException} if the lock was lost, and with {@link IllegalStateException} if it was released or
-     *     detached before
+     * @param ttl how long the lock waits to be attached. No margin is added. The lock waits longer if
+     *     {@link LockOptions#atLeast()} has not passed by then.
+     * @return the secret that attaches the lock once. If the future fails, the lock is released instead. A lost lock
+     *     fails with {@link KvLockLostException}. A released or detached one fails with {@link IllegalStateException}.
      * @throws IllegalArgumentException if the TTL is not between 1 ms and 365 days. The lock then stays held
      */
     public Future<String> detach(Duration ttl) {

@@ -42,8 +42,8 @@ public interface FencedLock extends AutoCloseable {
      * Stops holding the lock, but keeps others out, so that any process can continue with {@link Kvorum#attachLock}. If the
      * cluster fails this call, the lock is released instead. In both cases, a later close does nothing.
      *
-     * @param ttl how long the lock waits to be attached, from 1 ms to 365 days. No margin is added, but the rest of
-     *     {@link LockOptions#atLeast} is covered
+     * @param ttl how long the lock waits to be attached, from 1 ms to 365 days. No margin is added. The lock waits
+     *     longer if {@link LockOptions#atLeast} has not passed by then.
      * @return the secret that attaches the lock once
      * @throws LockLostException if the lock was lost
      * @throws IllegalStateException if the lock was already closed or detached
