@@ -33,6 +33,8 @@ const BYTES_PER_JSON_CHARACTER = 8;
 const SYNCED_INTERVAL = 3500;
 /** A mirror that has waited this long for an event has no backlog. */
 const IDLE_TIME = 1000;
+/** @type {Map<string, { entry: Entry, bytes: number }>} */
+const NO_ENTRIES = new Map();
 const LOADING = 'The keys are being loaded';
 const LAGGING = `The mirror is over ${HEARTBEAT_TIMEOUT / 1000} seconds behind. Check for a slow listener`;
 
@@ -59,7 +61,10 @@ export class Mirror {
   #syncedAt = 0;
   /** When that event was applied, plus the time spent in listeners since. */
   #idleSince = -Infinity;
+  /** Whether the first load is complete. Until then its keys are hidden. */
   #isLoaded = false;
+  /** Whether the application has the mirror, so that its listeners are due. */
+  #isOpen = false;
   /**
    * What has ended the mirror, unless it was closed or aborted.
    * @type {unknown}
@@ -176,7 +181,7 @@ export class Mirror {
   #readable() {
     const cause = this.#failure ?? this.#subscription.denial;
     if (cause) throw cause;
-    return this.#entries;
+    return this.#isLoaded ? this.#entries : NO_ENTRIES;
   }
 
   #statusByLag() {
@@ -185,7 +190,7 @@ export class Mirror {
   }
 
   async #keepCurrent() {
-    this.#isLoaded = true;
+    this.#isOpen = true;
     this.#subscription.outlastsDenial = true;
     try {
       while (true) {
@@ -217,11 +222,17 @@ export class Mirror {
 
   async #finishSync() {
     for (const key of this.#unconfirmed) await this.#set(key, undefined);
+    if (!this.#isLoaded) await this.#finishLoading();
     // With a backlog, all time in listeners beyond the usual interval counts as lag.
     const idleTime = now() - this.#idleSince;
     const estimate = Math.min(now(), this.#syncedAt + idleTime + SYNCED_INTERVAL);
     this.#syncedAt = idleTime >= IDLE_TIME ? now() : estimate;
     this.#idleSince = now();
+  }
+
+  async #finishLoading() {
+    this.#isLoaded = true;
+    if (this.#isOpen) for (const key of this.#entries.keys()) await this.#notifyChange(key);
   }
 
   /**
@@ -242,7 +253,12 @@ export class Mirror {
     }
     if (entry) this.#entries.set(key, { entry, bytes });
     else this.#entries.delete(key);
-    await this.#notify(() => this.#options.onChange?.(key, this.getEntry(key)));
+    if (this.#isLoaded) await this.#notifyChange(key);
+  }
+
+  /** @param {string} key */
+  #notifyChange(key) {
+    return this.#notify(() => this.#options.onChange?.(key, this.getEntry(key)));
   }
 
   #notifyStatus() {
@@ -251,7 +267,7 @@ export class Mirror {
 
   /** @param {() => unknown} listener */
   async #notify(listener) {
-    if (!this.#isLoaded) return;
+    if (!this.#isOpen) return;
     const startedAt = now();
     try {
       await listener();

@@ -221,6 +221,18 @@ test('an optional mirror begins empty in an outage, and fills afterwards', async
   assert.deepEqual([news, mirror.get('a')], [['a', true], false]);
 });
 
+test('an optional mirror shows no key until it has all', async (t) => {
+  const node = await mock(t);
+  node.stream = 502;
+  /** @type {string[]} */
+  const changed = [];
+  const onChange = (/** @type {string} */ key) => changed.push(key);
+  const mirror = await connect(t, [node]).mirror('', { optional: true, timeout: 20, onChange });
+  node.stream = [event('resync', {}, '1'), put('a', 1), event('stale', problem(503, 'overloaded'))];
+  await until(() => mirror.status().reason.includes('overloaded'));
+  assert.deepEqual([mirror.size, mirror.get('a'), changed], [0, undefined, []]);
+});
+
 test('an optional mirror still fails if it is refused', async (t) => {
   const node = await mock(t);
   node.stream = [event('error', problem(403, 'forbidden'))];

@@ -15,7 +15,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
@@ -34,8 +36,8 @@ import org.slf4j.LoggerFactory;
  * <p>If a node refuses the account, reads throw that {@link RejectedException} instead of returning old values. The mirror keeps
  * reconnecting, and is readable again once a node serves it. After any other permanent failure, reads throw it for good.
  *
- * <p>Keys are updated individually, so writes to different keys may appear out of order. A mirror that would fill a
- * quarter of the heap fails with the code {@code too_large}.
+ * <p>The mirror is empty until its first load is complete. Then keys are updated individually, so writes to different keys
+ * may appear out of order. A mirror that would fill a quarter of the heap fails with the code {@code too_large}.
  *
  * <p>Listeners are called one at a time. For {@link KvClient#mirror}, they run on the Vert.x context that created the
  * mirror. For a {@link KvConnection}, they run on a thread that may block, and the mirror waits for them.
@@ -66,10 +68,7 @@ public final class KvMirror implements AutoCloseable {
     /** Whether the last event was anything but the report of an outage. A load that makes progress is awaited, however long it takes. */
     private volatile boolean receiving;
 
-    /** Whether an optional mirror's timeout has passed, so that an outage makes it ready. */
-    private volatile boolean waitedEnough;
-
-    /** Whether a node has reported progress with loading the keys since an optional mirror's timeout last began. */
+    /** Whether a node has sent keys or reported progress since an optional mirror's timeout last began. */
     private final AtomicBoolean hasProgressed = new AtomicBoolean();
 
     /**
@@ -77,6 +76,9 @@ public final class KvMirror implements AutoCloseable {
      * the thread that applies events.
      */
     private Set<String> unnamed;
+
+    /** The keys of the first load, which are hidden until they are complete; null from then on. Confined to the same thread. */
+    private Map<String, KeyEntry> firstLoad = new LinkedHashMap<>();
 
     private long bytes;
 
@@ -122,19 +124,17 @@ public final class KvMirror implements AutoCloseable {
         ready().onComplete(ended -> vertx.cancelTimer(timer));
     }
 
-    /** Ends the wait when the timeout has passed, unless a node has reported progress meanwhile. Returns whether it did. */
+    /** Ends the wait when the timeout has passed, unless the load is making progress. Returns whether it did. */
     boolean timedOut() {
-        waitedEnough = !hasProgressed.getAndSet(false);
-        startWithoutKeysIfDue();
-        return waitedEnough;
-    }
-
-    private void startWithoutKeysIfDue() {
-        if (waitedEnough && !receiving && ready.tryComplete(this)) {
+        if (hasProgressed.getAndSet(false) || receiving) {
+            return false;
+        }
+        if (ready.tryComplete(this)) {
             LOG.warn(
                     "An optional mirror has started without its keys, and keeps trying to load them. {}",
                     status.reason());
         }
+        return true;
     }
 
     /** Returns the entry for a key, or null if the key has no value. The key must include the prefix. */
@@ -229,20 +229,24 @@ public final class KvMirror implements AutoCloseable {
             hasProgressed.set(true);
             return;
         }
-        if (event.type() != WatchEvent.Type.STALE) {
+        receiving = event.type() != WatchEvent.Type.STALE;
+        if (receiving) {
+            hasProgressed.set(true);
             unreadable = null;
         }
         switch (event.type()) {
             case PUT, DELETE, EXPIRE -> set(event.key(), event.entry());
             case RESYNC -> {
-                unnamed = new HashSet<>(entries.keySet());
+                unnamed = new HashSet<>(applied().keySet());
                 behind("The keys are being loaded", null);
             }
             case SYNCED -> synced();
             case STALE -> stale(event.problem());
         }
-        receiving = event.type() != WatchEvent.Type.STALE;
-        startWithoutKeysIfDue();
+    }
+
+    private Map<String, KeyEntry> applied() {
+        return firstLoad == null ? entries : firstLoad;
     }
 
     private void stale(KvClientException problem) {
@@ -270,7 +274,7 @@ public final class KvMirror implements AutoCloseable {
         if (unnamed != null) {
             unnamed.remove(key);
         }
-        KeyEntry before = entries.get(key);
+        KeyEntry before = applied().get(key);
         if (isSame(before, after)) {
             return;
         }
@@ -282,11 +286,11 @@ public final class KvMirror implements AutoCloseable {
             return;
         }
         if (after == null) {
-            entries.remove(key);
+            applied().remove(key);
         } else {
-            entries.put(key, after);
+            applied().put(key, after);
         }
-        if (ready().succeeded()) {
+        if (firstLoad == null) {
             tell(changeListeners, new MirrorChange(key, before, after));
         }
     }
@@ -324,12 +328,25 @@ public final class KvMirror implements AutoCloseable {
         if (gone != null) {
             gone.forEach(key -> set(key, null));
         }
+        if (firstLoad != null) {
+            showFirstLoad();
+        }
         long now = clock.nanoTime();
         long lagNanos = lag.synced(now);
         syncedNanos = now - lagNanos;
         Instant syncedAt = Instant.ofEpochMilli(clock.wallMillis()).minusNanos(lagNanos);
         publish(isOverdue() ? unconfirmed(syncedAt) : new MirrorStatus(State.CURRENT, syncedAt, null, null));
         ready.tryComplete(this);
+    }
+
+    private void showFirstLoad() {
+        Map<String, KeyEntry> loaded = firstLoad;
+        firstLoad = null;
+        entries.putAll(loaded);
+        // An optional mirror may have started without them.
+        if (ready().succeeded()) {
+            loaded.forEach((key, entry) -> tell(changeListeners, new MirrorChange(key, null, entry)));
+        }
     }
 
     private void behind(String reason, KvClientException problem) {

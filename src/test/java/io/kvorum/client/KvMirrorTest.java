@@ -102,6 +102,7 @@ class KvMirrorTest {
 
     @Test
     void without_values_a_reused_etag_shows_in_the_timestamp() {
+        hear("resync", "synced");
         for (String timestamp : List.of("1000.00000", "2000.00000")) {
             JsonObject data = count("node1@a:1", timestamp);
             data.remove("value");
@@ -284,8 +285,33 @@ class KvMirrorTest {
     void an_optional_mirror_waits_for_a_long_load_until_that_breaks() {
         hear("resync", "put a 1");
         mirror.timedOut();
-        assertThat(mirror.ready().isComplete()).isFalse();
+        assertThat(mirror.timedOut()).isFalse();
         hear("stale");
+        assertThat(mirror.timedOut()).isTrue();
         assertThat(mirror.ready().succeeded()).isTrue();
+    }
+
+    @Test
+    void an_optional_mirror_keeps_waiting_if_keys_arrive_between_stale_events() {
+        hear("resync");
+        for (int i = 0; i < 3; i++) {
+            hear("put key" + i + " 1", "stale");
+            assertThat(mirror.timedOut()).isFalse();
+        }
+        assertThat(mirror.ready().isComplete()).isFalse();
+    }
+
+    @Test
+    void an_optional_mirror_whose_load_broke_shows_no_key_until_it_has_all() {
+        hear("resync", "put a 1", "put gone 1", "stale");
+        mirror.timedOut();
+        mirror.timedOut();
+        assertThat(mirror.ready().result().asMap()).isEmpty();
+
+        hear("resync", "put a 1", "put b 1");
+        assertThat(mirror.asMap()).isEmpty();
+        hear("synced");
+        assertThat(mirror.asMap()).containsOnlyKeys("a", "b");
+        assertThat(changes).containsExactly("a:>1", "b:>1");
     }
 }
