@@ -150,7 +150,7 @@ MAIN_ROWS = (
     *through("session-read", 1000, *FRAMEWORKS),
     *through("session-change", 1000, *FRAMEWORKS),
     *through("first-watch-cpu", 100_000, "http", nodes=3),
-    *through("first-watch-opens", 200_000, "python", "asyncio", "javascript", "java", "vertx", "cli", nodes=3),
+    *through("first-watch-opens", 200_000, "python", "asyncio", "javascript", "java", "vertx", "bus", "cli", nodes=3),
 )
 
 

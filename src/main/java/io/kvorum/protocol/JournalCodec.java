@@ -88,9 +88,10 @@ final class JournalCodec {
                                     .toList());
         }
         if (answer instanceof Polled polled) {
-            return json(polled.notices(), polled.position())
+            JsonObject json = json(polled.notices(), polled.position())
                     .put("next", polled.next())
                     .put("droppedUpTo", polled.droppedUpTo());
+            return polled.listSteps() == 0 ? json : json.put("listSteps", polled.listSteps());
         }
         if (answer instanceof Swept swept) {
             return withOptional(json(swept.notices(), swept.position()), "upTo", swept.upTo());
@@ -192,7 +193,7 @@ final class JournalCodec {
     }
 
     static Polled polled(JsonObject json) {
-        return new Polled(notices(json), number(json, "position"), number(json, "next"), number(json, "droppedUpTo"));
+        return new Polled(notices(json), number(json, "position"), number(json, "next"), number(json, "droppedUpTo"), json.containsKey("listSteps") ? number(json, "listSteps") : 0);
     }
 
     static Swept swept(JsonObject json) {

@@ -9,9 +9,9 @@ import io.kvorum.request.WatchRequest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * One client's stream of events, represented as a position in its view's order of changes. A follower that does not
@@ -31,6 +31,7 @@ final class Follower {
     /** The overhead of an event in transit, in addition to its key and values. */
     private static final int EVENT_BYTES = 128;
 
+    /** The values of the next batch are read together, and at least this many. */
     private static final int VALUES_READ_AHEAD = 32;
 
     private final View view;
@@ -84,6 +85,11 @@ final class Follower {
 
     boolean wantsValues() {
         return request.values();
+    }
+
+    /** Whether the follower may be sent the values that the keys had before it arrived. */
+    boolean wantsEarlierValues() {
+        return request.values() && (request.state() || request.since() != null);
     }
 
     /** The id from which the follower resumes; null if it does not resume. */
@@ -203,7 +209,7 @@ final class Follower {
                 break;
             }
             if (!batch.add(next.key(), keys.get(next.key()), next.expired())) {
-                readAhead(missed.stream().map(key -> keys.get(key.key())));
+                readAhead(missed.stream().map(key -> keys.get(key.key())).iterator());
                 return false;
             }
             missed = missed.subList(1, missed.size());
@@ -214,7 +220,7 @@ final class Follower {
                 return addChanges(batch);
             }
             if ((key.hasValue() || key.changedAt > stateFrom) && !batch.add(key.key, key, false)) {
-                readAhead(keys.changedAfter(position).stream());
+                readAhead(keys.changedAfter(position).iterator());
                 return false;
             }
             position = key.changedAt;
@@ -245,11 +251,17 @@ final class Follower {
     }
 
     /** Requests reads of the values that the next events need and that the view has not cached. */
-    private void readAhead(Stream<ViewKey> next) {
-        if (wantsValues()) {
-            next.limit(VALUES_READ_AHEAD)
-                    .filter(key -> key != null && key.hasValue() && key.putWithValues == null)
-                    .forEach(view::readValues);
+    private void readAhead(Iterator<ViewKey> next) {
+        long bytes = 0;
+        for (int keys = 0; wantsValues() && next.hasNext() && (keys < VALUES_READ_AHEAD || bytes < BATCH_BYTES); keys++) {
+            ViewKey key = next.next();
+            bytes += EVENT_BYTES;
+            if (key != null && key.hasValue()) {
+                bytes += key.key.length() + key.put.entry().valueBytes();
+                if (key.lacksValues()) {
+                    view.readValues(key);
+                }
+            }
         }
     }
 

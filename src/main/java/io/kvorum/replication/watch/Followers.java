@@ -34,6 +34,7 @@ final class Followers {
     private boolean isWaking;
     private boolean hasNews;
     private int wantingValues;
+    private int wantingEarlierValues;
 
     /** A follower's wait for a barrier, with the {@link View#step} at which the wait began. */
     private record Arrival(long at, int tries) {}
@@ -54,6 +55,10 @@ final class Followers {
         return wantingValues > 0;
     }
 
+    boolean wantEarlierValues() {
+        return wantingEarlierValues > 0;
+    }
+
     boolean areArriving() {
         return !arriving.isEmpty();
     }
@@ -65,7 +70,7 @@ final class Followers {
 
     void add(Follower follower) {
         all.add(follower);
-        wantingValues += follower.wantsValues() ? 1 : 0;
+        count(follower, 1);
         // A value that the previous node reported as expired must have expired here too, or it would come back.
         long behindMillis = follower.since() == null
                 ? 0
@@ -79,6 +84,11 @@ final class Followers {
         }
     }
 
+    private void count(Follower follower, int change) {
+        wantingValues += follower.wantsValues() ? change : 0;
+        wantingEarlierValues += follower.wantsEarlierValues() ? change : 0;
+    }
+
     private void arrive(Follower follower, int tries) {
         if (all.contains(follower)) {
             arriving.put(follower, new Arrival(view.step(), tries));
@@ -88,7 +98,7 @@ final class Followers {
 
     void remove(Follower follower) {
         if (all.remove(follower)) {
-            wantingValues -= follower.wantsValues() ? 1 : 0;
+            count(follower, -1);
             arriving.remove(follower);
         }
     }

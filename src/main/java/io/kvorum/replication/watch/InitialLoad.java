@@ -108,7 +108,7 @@ final class InitialLoad {
         }
         Versioned shown = NoticeRules.shown(notice.record().versioned(), context);
         if (shown != null) {
-            view.show(held, shown, false);
+            view.showLoaded(held, shown);
         }
         return held.hasValue() && held.fingerprint == notice.fingerprint();
     }

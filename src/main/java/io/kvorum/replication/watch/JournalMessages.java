@@ -118,15 +118,20 @@ public final class JournalMessages {
         }
     }
 
-    /** The response to {@link Poll}, as described by {@link io.kvorum.storage.journal.Journal.Page}. */
-    public record Polled(List<Notice> notices, long position, long next, long droppedUpTo) implements Answer {
+    /**
+     * The response to {@link Poll}, as described by {@link io.kvorum.storage.journal.Journal.Page}.
+     *
+     * @param listSteps how far the member has got with a long listing, for which sweeps must wait; 0 if there is none.
+     *     Its first listing sorts all its keys
+     */
+    public record Polled(List<Notice> notices, long position, long next, long droppedUpTo, long listSteps) implements Answer {
         public Polled {
             notices = List.copyOf(notices);
         }
 
         @Override
         public Polled withVoterLists(UnaryOperator<String> listOfKey) {
-            return new Polled(asVotes(notices, listOfKey), position, next, droppedUpTo);
+            return new Polled(asVotes(notices, listOfKey), position, next, droppedUpTo, listSteps);
         }
     }
 

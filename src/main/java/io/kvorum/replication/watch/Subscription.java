@@ -38,6 +38,8 @@ final class Subscription {
     private String sweptUpTo;
     /** The furthest that any sweep of the member has got, short of its end. Starting over is no progress. */
     private String furthest;
+    /** The most steps that the member has reported for one listing during a sweep. */
+    private long mostListSteps;
     /** The keys that the member has announced since the awaited page was requested. */
     private final Set<String> overtaking = new HashSet<>();
     /** Completes when the member has responded to the last renewal, or has failed to. */
@@ -116,6 +118,14 @@ final class Subscription {
             overtaking.add(notice.key());
         }
         view.hear(node, notice, position);
+    }
+
+    /** Notes how far the member has got with the listing that holds up the sweep, such as the one that builds its index. */
+    void listingReached(long steps) {
+        if (state == State.SWEEPING && steps > mostListSteps) {
+            mostListSteps = steps;
+            view.load().progressed();
+        }
     }
 
     /** Renews the subscription, and starts a sweep if it was interrupted. */

@@ -9,9 +9,11 @@ import io.kvorum.storage.journal.KeyFilter;
 import io.kvorum.version.Expiry;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -44,6 +46,8 @@ final class View {
     private final InitialLoad load;
     private final Map<String, Subscription> subscriptions = new TreeMap<>();
     private final Map<String, DirtyKey> dirty = new LinkedHashMap<>();
+    /** The keys whose values are being looked up in this node's own store. */
+    private final Set<ViewKey> lookingUp = new HashSet<>();
     /** The members that have a subscription, in the order of the layout. */
     private List<String> members = List.of();
 
@@ -250,16 +254,40 @@ final class View {
         return dirty(key).demand();
     }
 
-    /** Ensures that the key's values get cached, by a running read or a new one. */
+    /** Ensures that the key's values get cached: from this node's own record, or else by a running read or a new one. */
     void readValues(ViewKey key) {
-        if (!dirty(key.key).isBeingRead()) {
-            read(key.key);
+        DirtyKey reading = dirty.get(key.key);
+        if ((reading != null && reading.isBeingRead()) || !lookingUp.add(key)) {
+            return;
         }
+        context.cluster().look(key.key).onSuccess(own -> {
+            lookingUp.remove(key);
+            if (!isOpen) {
+                return;
+            }
+            if (own.record() != null) {
+                keys.cacheIfShown(key, own.record().versioned().shownAt(context.clock().wallMillis()));
+            }
+            if (!key.lacksValues()) {
+                followers.wake();
+            } else if (!dirty(key.key).isBeingRead()) {
+                read(key.key);
+            }
+        });
     }
 
     /** Applies the result of a read. */
     void show(ViewKey key, Versioned shown, boolean expired) {
-        if (keys.update(key, shown, expired, followers.wantValues())) {
+        update(key, shown, expired, followers.wantValues());
+    }
+
+    /** Applies a record that the {@link InitialLoad} has taken from a sweep. */
+    void showLoaded(ViewKey key, Versioned shown) {
+        update(key, shown, false, followers.wantEarlierValues());
+    }
+
+    private void update(ViewKey key, Versioned shown, boolean expired, boolean keepValues) {
+        if (keys.update(key, shown, expired, keepValues)) {
             followers.wake();
         }
         setEndAlarm(END_RETRY_MILLIS);

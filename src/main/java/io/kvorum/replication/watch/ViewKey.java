@@ -31,4 +31,9 @@ final class ViewKey {
     boolean hasValue() {
         return put != null;
     }
+
+    /** Whether the key has values that are not cached. */
+    boolean lacksValues() {
+        return hasValue() && putWithValues == null;
+    }
 }

@@ -8,7 +8,6 @@ import io.kvorum.storage.journal.Fingerprint;
 import io.kvorum.version.Expiry;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -86,8 +85,11 @@ final class ViewKeys {
         return List.copyOf((upTo == null ? behind : behind.headMap(upTo, true)).keySet());
     }
 
-    /** The keys that changed after the given position, in order of change. Valid until the next change. */
-    Collection<ViewKey> changedAfter(long position) {
+    /**
+     * The keys that changed after the given position, in order of change. Valid until the next change. It is no collection,
+     * because a stream would first count all of them.
+     */
+    Iterable<ViewKey> changedAfter(long position) {
         return byChange.tailMap(position, false).values();
     }
 
@@ -146,7 +148,7 @@ final class ViewKeys {
         if (changed) {
             uncache(key);
             key.fingerprint = fingerprint;
-            key.put = values.isEmpty() ? null : put(key.key, shown, false);
+            key.put = values.isEmpty() ? null : put(key.key, shown);
             key.expiresMillis =
                     values.stream().mapToLong(Sibling::expiresMillis).min().orElse(Expiry.NEVER_MILLIS);
             moveToEnd(key);
@@ -154,18 +156,32 @@ final class ViewKeys {
         if (key.expiresMillis != Expiry.NEVER_MILLIS) {
             byEnd.add(key);
         }
-        boolean caches = keepValues && key.hasValue() && key.putWithValues == null;
+        boolean caches = keepValues && key.lacksValues();
         if (caches) {
-            key.putWithValues = put(key.key, shown, true);
-            cached.add(key);
-            count(valueBytes(key));
+            cache(key, shown);
         }
         return changed || caches;
     }
 
-    private static Put put(String key, Versioned shown, boolean withValues) {
+    /** Caches the values of a state if it has exactly the writes that the view shows. Any replica's state will do then. */
+    void cacheIfShown(ViewKey key, Versioned state) {
+        // The timestamps tell the Paxos rounds of one write apart.
+        if (key.lacksValues()
+                && Fingerprint.of(state) == key.fingerprint
+                && ListEntry.of(key.key, state, false).equals(key.put.entry())) {
+            cache(key, state);
+        }
+    }
+
+    private void cache(ViewKey key, Versioned shown) {
+        key.putWithValues = new Put(new ListEntry(key.key, key.put.entry().values(), shown), key.put.etag());
+        cached.add(key);
+        count(valueBytes(key));
+    }
+
+    private static Put put(String key, Versioned shown) {
         List<Sibling> values = shown.values();
-        return new Put(ListEntry.of(key, shown, withValues), values.size() == 1 ? ETags.of(values.get(0)) : null);
+        return new Put(ListEntry.of(key, shown, false), values.size() == 1 ? ETags.of(values.get(0)) : null);
     }
 
     private void moveToEnd(ViewKey key) {

@@ -270,6 +270,9 @@ public final class Watches implements Subsystem, TopologyListener {
             if (polled.droppedUpTo() > 0) {
                 forEachSubscription(node, subscription -> subscription.missed(journal, polled.droppedUpTo()));
             }
+            if (polled.listSteps() > 0) {
+                forEachSubscription(node, subscription -> subscription.listingReached(polled.listSteps()));
+            }
             for (Notice notice : polled.notices()) {
                 for (View view : views.matching(notice.key())) {
                     Subscription subscription = view.subscription(node);

@@ -30,6 +30,9 @@ public final class Lists {
     private final Scheduler scheduler;
     private final Queue<Waiting> waiting = new ArrayDeque<>();
 
+    /** See {@link #stepsOfCurrent}. */
+    private long stepsOfCurrent;
+
     private record Waiting(Supplier<ListedPage> list, Consumer<ListedPage> done) {}
 
     Lists(Scheduler scheduler) {
@@ -54,14 +57,21 @@ public final class Lists {
         }
     }
 
+    /** How many steps the listing at the head of the queue has taken without finishing; 0 if there is none. */
+    public long stepsOfCurrent() {
+        return stepsOfCurrent;
+    }
+
     private void step() {
         List<Runnable> answers = new ArrayList<>(1);
         int keys = 0;
         while (keys < STEP_KEYS && !waiting.isEmpty()) {
             ListedPage page = waiting.peek().list().get();
             if (page == null) {
+                stepsOfCurrent++;
                 break;
             }
+            stepsOfCurrent = 0;
             Consumer<ListedPage> done = waiting.remove().done();
             answers.add(() -> done.accept(page));
             keys += LIST_KEYS + page.keys().size();

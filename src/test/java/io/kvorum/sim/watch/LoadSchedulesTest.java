@@ -14,10 +14,14 @@ import io.kvorum.replication.BusyThresholds;
 import io.kvorum.request.WatchRequest;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.cluster.Tuning;
+import io.kvorum.storage.engine.StorageEngine;
+import io.kvorum.storage.table.ListedPage;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.assertj.core.util.introspection.FieldSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -214,6 +218,71 @@ class LoadSchedulesTest {
                 .filteredOn(event -> event.startsWith("put"))
                 .hasSize(KEYS)
                 .contains("put a/0=2");
+    }
+
+    /** Occupies the node's queue of listings for a millisecond per step, as the index of millions of keys would. */
+    private static void buildIndex(WatchScript script, int node, int steps) {
+        StorageEngine engine = FieldSupport.extraction()
+                .fieldValue("engine", StorageEngine.class, script.node(node).process().storage());
+        AtomicInteger left = new AtomicInteger(steps);
+        engine.lists().run(() -> left.decrementAndGet() > 0 ? null : new ListedPage(List.of(), null), page -> {});
+    }
+
+    @Test
+    void load_reports_progress_while_other_members_build_their_index() {
+        WatchScript script = new WatchScript();
+        script.writeAll(1, KEY, PUT);
+        buildIndex(script, 2, 3_500);
+        buildIndex(script, 3, 3_500);
+        SimFollower follower = connect(script);
+        for (int second = 0; second < 3; second++) {
+            assertThat(script.changes(follower, 1_000)).containsOnly("loading");
+        }
+
+        assertThat(script.awaitSynced(follower)).endsWith("resync", "put a/key=1", "synced");
+    }
+
+    @Test
+    void values_that_do_not_fit_into_the_view_are_taken_from_the_own_store() {
+        WatchScript script = WatchScript.shortOfMemory();
+        IntStream.range(0, 12).forEach(i -> script.writeAll(1, PREFIX + i, PUT));
+        long reads = script.cluster().calls("fetch");
+
+        assertThat(script.awaitSynced(connect(script))).hasSize(12 + 2);
+        assertThat(script.awaitSynced(connect(script))).hasSize(12 + 2);
+        assertThat(script.cluster().calls("fetch")).isEqualTo(reads);
+    }
+
+    @Test
+    void values_are_not_taken_from_an_own_record_that_is_ahead_of_the_view() {
+        WatchScript script = new WatchScript();
+        script.writeAll(1, KEY, PUT.conditionally());
+        SimFollower follower = script.newFollower(new WatchRequest(PREFIX, false, true, true, null));
+        script.follow(1);
+        // The follower passes its barrier now, and asks for the values only after the next write has begun.
+        follower.pause();
+        follower.connect(script.node(1));
+        script.advance(100);
+        script.hold(calls("accept"), calls("replicate"));
+        script.startWrite(1, KEY, PUT.conditionally());
+        script.advance(STEP_MILLIS);
+        follower.resume();
+        assertThat(script.changes(follower, STEP_MILLIS)).containsExactly("resync");
+
+        script.release();
+        assertThat(script.changes(follower, 100)).containsExactly("put a/key=2");
+    }
+
+    @Test
+    void load_keeps_no_values_for_a_follower_that_wants_only_changes() {
+        assertThat(bytesAfterLoad(true)).isEqualTo(bytesAfterLoad(false));
+    }
+
+    private static long bytesAfterLoad(boolean withValues) {
+        WatchScript script = new WatchScript();
+        script.writeAll(1, KEY, PUT);
+        script.connect(script.newFollower(new WatchRequest(PREFIX, false, false, withValues, null)), 1);
+        return script.node(1).process().coordinator().watches().bytes();
     }
 
     @Test
