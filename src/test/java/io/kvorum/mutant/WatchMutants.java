@@ -72,7 +72,7 @@ final class WatchMutants {
                     .in(SUBSCRIPTION, "follows(ofJournal) && sweptFrom < upTo", "false")
                     .caughtByTest(OVERFLOW, "only the full journal may have the write"),
             Mutant.of("sweep-misses-deletes", "A sweep ignores the keys of the view that the member does not list.")
-                    .in(SUBSCRIPTION, "if (!listed.contains(key)) {", "if (false) {")
+                    .in(SUBSCRIPTION, "for (ViewKey key : unlisted) {", "for (ViewKey key : List.<ViewKey>of()) {")
                     .caughtByTest(OVERFLOW, "only the swept member may have the delete"),
             Mutant.of("sweep-by-members-clock", "A sweep leaves out what has ended by the member's clock.")
                     .in(MEMBER, "sweep.after(), sweep.nowMillis())", "sweep.after(), ports.clock().wallMillis())")

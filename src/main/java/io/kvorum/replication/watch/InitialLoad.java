@@ -58,12 +58,12 @@ final class InitialLoad {
     }
 
     /** Counts a notice from a member's sweep. Returns false if the view must hear it like any other notice. */
-    boolean count(String node, Notice notice) {
+    boolean count(String node, Notice notice, ViewKey heldOrNull) {
         String key = notice.key();
-        Tally tally = unproven.get(key);
+        Tally tally = heldOrNull == null ? null : unproven.get(key);
         if (isOver
                 || notice.digest() == null
-                || (tally == null && view.keys().get(key) != null)
+                || (tally == null && heldOrNull != null)
                 || NoticeRules.isOfOtherVoterList(key, notice.voterList(), context)) {
             return false;
         }

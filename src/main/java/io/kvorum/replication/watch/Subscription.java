@@ -9,7 +9,9 @@ import io.kvorum.replication.watch.JournalMessages.Swept;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.storage.journal.Fingerprint;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -224,16 +226,7 @@ final class Subscription {
             return;
         }
         Swept page = (Swept) reply.answer();
-        Set<String> listed = new HashSet<>();
-        for (Notice notice : page.notices()) {
-            listed.add(notice.key());
-            compare(notice, page.position());
-        }
-        for (String key : view.keys().between(after, page.upTo())) {
-            if (!listed.contains(key)) {
-                compare(new Notice(key, Fingerprint.NO_VALUE), page.position());
-            }
-        }
+        compare(page, view.keys().between(after, page.upTo()));
         overtaking.clear();
         sweptUpTo = page.upTo();
         if (sweptUpTo == null) {
@@ -252,13 +245,38 @@ final class Subscription {
         context.reads().afterQueued(view, () -> context.scheduler().after(PAUSE_MILLIS, next));
     }
 
-    private void compare(Notice notice, long position) {
+    /** Walks the page and the view's keys of its range side by side. Both are sorted, so no key needs a lookup. */
+    private void compare(Swept page, List<ViewKey> held) {
+        List<ViewKey> unlisted = new ArrayList<>();
+        int next = 0;
+        for (Notice notice : page.notices()) {
+            ViewKey same = null;
+            while (same == null && next < held.size()) {
+                ViewKey key = held.get(next);
+                if (key.key.equals(notice.key())) {
+                    same = key;
+                } else if (Utf8.compare(key.key, notice.key()) < 0) {
+                    unlisted.add(key);
+                } else {
+                    break;
+                }
+                next++;
+            }
+            compare(notice, page.position(), same);
+        }
+        unlisted.addAll(held.subList(next, held.size()));
+        for (ViewKey key : unlisted) {
+            compare(new Notice(key.key, Fingerprint.NO_VALUE), page.position(), key);
+        }
+    }
+
+    private void compare(Notice notice, long position, ViewKey heldOrNull) {
         if (overtaking.contains(notice.key())) {
             // The page may be older than that notice.
             // If the view lacked the key, a delete was no news, and is forgotten.
             view.read(notice.key());
-        } else if (!view.load().count(node, notice)) {
-            view.hear(node, notice, position);
+        } else if (!view.load().count(node, notice, heldOrNull)) {
+            view.hear(node, notice, position, heldOrNull);
         }
     }
 }

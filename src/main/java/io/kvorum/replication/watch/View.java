@@ -5,10 +5,12 @@ import io.kvorum.quorum.Quorum;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.watch.JournalMessages.Notice;
 import io.kvorum.request.WatchEvent;
+import io.kvorum.storage.journal.Fingerprint;
 import io.kvorum.storage.journal.KeyFilter;
 import io.kvorum.version.Expiry;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -136,10 +138,14 @@ final class View {
 
     /** The replicas of the key that the view listens to. */
     List<String> replicas(String key) {
-        return context.cluster().layout().replicas(key).stream()
-                .filter(node -> subscriptions.containsKey(node)
-                        && subscriptions.get(node).holds(key))
-                .toList();
+        List<String> heard = new ArrayList<>();
+        for (String node : context.cluster().layout().replicas(key)) {
+            Subscription member = subscriptions.get(node);
+            if (member != null && member.holds(key)) {
+                heard.add(node);
+            }
+        }
+        return heard;
     }
 
     /**
@@ -218,9 +224,14 @@ final class View {
 
     /** Processes a member's notice. */
     void hear(String node, Notice notice, long position) {
+        hear(node, notice, position, keys.get(notice.key()));
+    }
+
+    /** The same for a caller that has the view's entry of the key. */
+    void hear(String node, Notice notice, long position, ViewKey heldOrNull) {
         String key = notice.key();
-        boolean isNews =
-                dirty.containsKey(key) || load.isUnproven(key) || notice.fingerprint() != keys.fingerprint(key);
+        long shown = heldOrNull == null ? Fingerprint.NO_VALUE : heldOrNull.fingerprint;
+        boolean isNews = dirty.containsKey(key) || load.isUnproven(key) || notice.fingerprint() != shown;
         if (isNews && isOpen && replicas(key).contains(node)) {
             dirty(key).hear(node, notice, position);
         }

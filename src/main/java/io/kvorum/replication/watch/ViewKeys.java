@@ -8,6 +8,7 @@ import io.kvorum.storage.journal.Fingerprint;
 import io.kvorum.version.Expiry;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -74,15 +75,12 @@ final class ViewKeys {
         return byName.get(key);
     }
 
-    long fingerprint(String key) {
-        ViewKey held = get(key);
-        return held == null ? Fingerprint.NO_VALUE : held.fingerprint;
-    }
-
     /** The keys after {@code after}, up to and including {@code upTo}. Null means unbounded. */
-    List<String> between(String after, String upTo) {
+    List<ViewKey> between(String after, String upTo) {
         NavigableMap<String, ViewKey> behind = after == null ? byName : byName.tailMap(after, false);
-        return List.copyOf((upTo == null ? behind : behind.headMap(upTo, true)).keySet());
+        List<ViewKey> found = new ArrayList<>();
+        (upTo == null ? behind : behind.headMap(upTo, true)).forEach((name, key) -> found.add(key));
+        return found;
     }
 
     /**
@@ -149,8 +147,10 @@ final class ViewKeys {
             uncache(key);
             key.fingerprint = fingerprint;
             key.put = values.isEmpty() ? null : put(key.key, shown);
-            key.expiresMillis =
-                    values.stream().mapToLong(Sibling::expiresMillis).min().orElse(Expiry.NEVER_MILLIS);
+            key.expiresMillis = Expiry.NEVER_MILLIS;
+            for (Sibling value : values) {
+                key.expiresMillis = Math.min(key.expiresMillis, value.expiresMillis());
+            }
             moveToEnd(key);
         }
         if (key.expiresMillis != Expiry.NEVER_MILLIS) {
@@ -185,10 +185,12 @@ final class ViewKeys {
     }
 
     private void moveToEnd(ViewKey key) {
-        byChange.remove(key.changedAt);
+        if (key.changedAt != 0) {
+            byChange.remove(key.changedAt);
+            gone.remove(key);
+        }
         key.changedAt = ++changes;
         byChange.put(key.changedAt, key);
-        gone.remove(key);
         if (!key.hasValue()) {
             gone.add(key);
         }
@@ -202,7 +204,8 @@ final class ViewKeys {
     }
 
     private void uncache(ViewKey key) {
-        if (cached.remove(key)) {
+        if (key.putWithValues != null) {
+            cached.remove(key);
             count(-valueBytes(key));
             key.putWithValues = null;
         }
