@@ -17,14 +17,10 @@ import io.kvorum.replication.watch.JournalMessages.Sweep;
 import io.kvorum.replication.watch.JournalMessages.Swept;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.storage.journal.KeyFilter;
-import io.kvorum.version.MalformedRecordException;
-import io.kvorum.version.Record;
-import io.kvorum.version.RecordCodec;
 import io.kvorum.version.RecordDigest;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.function.Function;
 
@@ -94,7 +90,11 @@ final class JournalCodec {
             return polled.listSteps() == 0 ? json : json.put("listSteps", polled.listSteps());
         }
         if (answer instanceof Swept swept) {
-            return withOptional(json(swept.notices(), swept.position()), "upTo", swept.upTo());
+            // Only a caller that has asked for detail gets digests, and it can read the packed form.
+            JsonObject json = swept.notices().stream().anyMatch(notice -> notice.digest() != null)
+                    ? JsonObject.of("packed", PackedNotices.encode(swept.notices()), "position", swept.position())
+                    : json(swept.notices(), swept.position());
+            return withOptional(json, "upTo", swept.upTo());
         }
         Replayed replayed = (Replayed) answer;
         return JsonObject.of("whole", replayed.whole(), "keys", replayed.keys());
@@ -109,10 +109,6 @@ final class JournalCodec {
         RecordDigest digest = notice.digest();
         if (digest == null) {
             return json;
-        }
-        if (notice.record() != null) {
-            json.put(
-                    "record", Base64.getEncoder().encodeToString(notice.record().line()));
         }
         JsonObject bits = JsonObject.of("high", digest.high(), "low", digest.low());
         // The digest of a reserved record has its own name, because it counts only by the rules of Paxos.
@@ -193,11 +189,20 @@ final class JournalCodec {
     }
 
     static Polled polled(JsonObject json) {
-        return new Polled(notices(json), number(json, "position"), number(json, "next"), number(json, "droppedUpTo"), json.containsKey("listSteps") ? number(json, "listSteps") : 0);
+        return new Polled(
+                notices(json),
+                number(json, "position"),
+                number(json, "next"),
+                number(json, "droppedUpTo"),
+                json.containsKey("listSteps") ? number(json, "listSteps") : 0);
     }
 
     static Swept swept(JsonObject json) {
-        return new Swept(notices(json), number(json, "position"), optional(json, "upTo", String.class));
+        String packed = optional(json, "packed", String.class);
+        return new Swept(
+                packed == null ? notices(json) : PackedNotices.decode(packed),
+                number(json, "position"),
+                optional(json, "upTo", String.class));
     }
 
     static Replayed replayed(JsonObject json) {
@@ -208,28 +213,14 @@ final class JournalCodec {
         return list(json, "notices", JsonObject.class, notice -> {
             JsonObject vote = optional(notice, "vote", JsonObject.class);
             JsonObject digest = vote == null ? optional(notice, "digest", JsonObject.class) : vote;
-            String key = field(notice, "key", String.class);
-            String line = optional(notice, "record", String.class);
             return new Notice(
-                    key,
+                    field(notice, "key", String.class),
                     number(notice, "fingerprint"),
                     digest == null ? null : new RecordDigest(number(digest, "high"), number(digest, "low")),
                     vote != null,
                     vote == null ? null : field(vote, "voterList", String.class),
-                    line == null ? null : record(key, line));
+                    null);
         });
-    }
-
-    private static Record record(String key, String base64) {
-        try {
-            Record record = RecordCodec.decode(Base64.getDecoder().decode(base64));
-            if (!record.key().equals(key)) {
-                throw new IllegalArgumentException("a notice has the record of another key");
-            }
-            return record;
-        } catch (MalformedRecordException e) {
-            throw new IllegalArgumentException(e.getMessage(), e);
-        }
     }
 
     private static KeyFilter filter(JsonObject json) {

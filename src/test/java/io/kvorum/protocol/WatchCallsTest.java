@@ -10,6 +10,7 @@ import io.kvorum.protocol.PeerCallHandler.ViaBus;
 import io.kvorum.replication.watch.JournalMessages.Detail;
 import io.kvorum.replication.watch.JournalMessages.Notice;
 import io.kvorum.replication.watch.JournalMessages.Poll;
+import io.kvorum.replication.watch.JournalMessages.Polled;
 import io.kvorum.replication.watch.JournalMessages.Position;
 import io.kvorum.replication.watch.JournalMessages.Replay;
 import io.kvorum.replication.watch.JournalMessages.Reply;
@@ -96,22 +97,26 @@ class WatchCallsTest {
     @Test
     void digest_of_a_reserved_record_is_hidden_from_older_builds() throws MalformedRecordException {
         Notice vote = new Notice("k", 1, new RecordDigest(2, -3), true, "1.a", null);
-        Reply reply = new Reply(7, null, new Swept(List.of(vote), 3, null));
+        Reply reply = new Reply(7, null, new Polled(List.of(vote), 3, 3, 0, 5));
         String sent = JournalCodec.json(reply).encode();
 
         assertThat(sent).doesNotContain("digest");
-        assertThat(swept(sent)).isEqualTo(reply);
+        assertThat(WatchCalls.POLL.response().read(null, Buffer.buffer(sent))).isEqualTo(reply);
     }
 
     @Test
-    void notice_may_have_the_record_of_its_own_key() throws MalformedRecordException {
+    void sweep_has_digests_votes_and_the_records_of_their_own_keys() throws MalformedRecordException {
         Record record = Record.of("k", Versioned.empty().promising(HybridTimestamp.ofMillis(5)));
-        Notice notice = new Notice("k", 1, new RecordDigest(2, -3), false, null, record);
-        Reply reply = new Reply(7, null, new Swept(List.of(notice), 3, null));
-        String sent = JournalCodec.json(reply).encode();
+        RecordDigest digest = new RecordDigest(2, -3);
+        List<Notice> notices = List.of(
+                new Notice(FILTER.prefix(), -1),
+                new Notice("b", 1, digest),
+                new Notice("k", 1, digest, true, "1.a", record));
+        Reply reply = new Reply(7, null, new Swept(notices, 3, "k"));
+        assertThat(swept(JournalCodec.json(reply).encode())).isEqualTo(reply);
 
-        assertThat(swept(sent)).isEqualTo(reply);
-        assertThatThrownBy(() -> swept(sent.replace("\"k\"", "\"other\""))).hasMessageContaining("another key");
+        String foreign = PackedNotices.encode(List.of(new Notice("other", 1, digest, false, null, record)));
+        assertThatThrownBy(() -> PackedNotices.decode(foreign)).hasMessageContaining("another key");
     }
 
     @Test
@@ -124,7 +129,11 @@ class WatchCallsTest {
                 "{'journal':7,'answer':{'notices':[null],'position':3}}",
                 "{'journal':7,'answer':{'notices':[{'key':'k'}],'position':3}}",
                 "{'journal':7,'answer':{'notices':[{'key':'k','fingerprint':1,'digest':{}}],'position':3}}",
-                "{'journal':7,'answer':{'notices':[{'key':'k','fingerprint':1,'record':'e30='}],'position':3}}",
+                "{'journal':7,'answer':{'packed':'?','position':3}}",
+                "{'journal':7,'answer':{'packed':'AAFr','position':3}}",
+                // A record of negative length, and one that is "{}".
+                "{'journal':7,'answer':{'packed':'AAFrAAAAAAAAAAEE/////w==','position':3}}",
+                "{'journal':7,'answer':{'packed':'AAFrAAAAAAAAAAEEAAAAAnt9','position':3}}",
                 "{'journal':7,'held':'9-3','answer':{'notices':[],'position':3}}")) {
             assertThatThrownBy(() -> swept(body), "the body %s", body).isInstanceOf(MalformedRecordException.class);
         }
