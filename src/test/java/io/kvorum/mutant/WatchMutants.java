@@ -150,9 +150,14 @@ final class WatchMutants {
                     .caughtByTest(
                             LOADS + "delete_whose_notice_overtakes_the_pages_that_list_the_key_is_found",
                             "a page must be slower than a poll"),
-            Mutant.of("values-of-any-own-record", "A view takes missing values from its node's record without comparing it.")
+            Mutant.of(
+                            "values-of-any-own-record",
+                            "A view takes missing values from its node's record without comparing it.")
                     .in("replication/watch/ViewKeys.java", "Fingerprint.of(state) == key.fingerprint", "true")
-                    .in("replication/watch/ViewKeys.java", "ListEntry.of(key.key, state, false).equals(key.put.entry())", "true")
+                    .in(
+                            "replication/watch/ViewKeys.java",
+                            "ListEntry.of(key.key, state, false).equals(key.put.entry())",
+                            "true")
                     .caughtByTest(
                             LOADS + "values_are_not_taken_from_an_own_record_that_is_ahead_of_the_view",
                             "a round must stop half way while a follower pauses"),

@@ -253,7 +253,9 @@ final class Follower {
     /** Requests reads of the values that the next events need and that the view has not cached. */
     private void readAhead(Iterator<ViewKey> next) {
         long bytes = 0;
-        for (int keys = 0; wantsValues() && next.hasNext() && (keys < VALUES_READ_AHEAD || bytes < BATCH_BYTES); keys++) {
+        for (int keys = 0;
+                wantsValues() && next.hasNext() && (keys < VALUES_READ_AHEAD || bytes < BATCH_BYTES);
+                keys++) {
             ViewKey key = next.next();
             bytes += EVENT_BYTES;
             if (key != null && key.hasValue()) {

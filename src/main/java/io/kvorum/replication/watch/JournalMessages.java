@@ -124,7 +124,8 @@ public final class JournalMessages {
      * @param listSteps how far the member has got with a long listing, for which sweeps must wait; 0 if there is none.
      *     Its first listing sorts all its keys
      */
-    public record Polled(List<Notice> notices, long position, long next, long droppedUpTo, long listSteps) implements Answer {
+    public record Polled(List<Notice> notices, long position, long next, long droppedUpTo, long listSteps)
+            implements Answer {
         public Polled {
             notices = List.copyOf(notices);
         }

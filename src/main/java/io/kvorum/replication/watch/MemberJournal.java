@@ -166,7 +166,12 @@ public final class MemberJournal {
             digestedBytes += held == null ? 0 : held.length();
             notices.add(notice(key, BEFORE_ALL_ENDS, held, false));
         }
-        return new Polled(notices, current.journal().position(), page.next(), page.droppedUpTo(), engine.lists().stepsOfCurrent());
+        return new Polled(
+                notices,
+                current.journal().position(),
+                page.next(),
+                page.droppedUpTo(),
+                engine.lists().stepsOfCurrent());
     }
 
     private Swept swept(ListedPage page, Sweep sweep) {

@@ -277,7 +277,8 @@ final class View {
                 return;
             }
             if (own.record() != null) {
-                keys.cacheIfShown(key, own.record().versioned().shownAt(context.clock().wallMillis()));
+                keys.cacheIfShown(
+                        key, own.record().versioned().shownAt(context.clock().wallMillis()));
             }
             if (!key.lacksValues()) {
                 followers.wake();

@@ -223,7 +223,10 @@ class LoadSchedulesTest {
     /** Occupies the node's queue of listings for a millisecond per step, as the index of millions of keys would. */
     private static void buildIndex(WatchScript script, int node, int steps) {
         StorageEngine engine = FieldSupport.extraction()
-                .fieldValue("engine", StorageEngine.class, script.node(node).process().storage());
+                .fieldValue(
+                        "engine",
+                        StorageEngine.class,
+                        script.node(node).process().storage());
         AtomicInteger left = new AtomicInteger(steps);
         engine.lists().run(() -> left.decrementAndGet() > 0 ? null : new ListedPage(List.of(), null), page -> {});
     }
