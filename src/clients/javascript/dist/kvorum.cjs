@@ -4633,6 +4633,7 @@ var ENTRY_OVERHEAD_BYTES = 600;
 var BYTES_PER_JSON_CHARACTER = 8;
 var SYNCED_INTERVAL = 3500;
 var IDLE_TIME = 1e3;
+var NO_ENTRIES = /* @__PURE__ */ new Map();
 var LOADING = "The keys are being loaded";
 var LAGGING = `The mirror is over ${HEARTBEAT_TIMEOUT / 1e3} seconds behind. Check for a slow listener`;
 var Mirror = class _Mirror {
@@ -4652,7 +4653,10 @@ var Mirror = class _Mirror {
   #syncedAt = 0;
   /** When that event was applied, plus the time spent in listeners since. */
   #idleSince = -Infinity;
+  /** Whether the first load is complete. Until then its keys are hidden. */
   #isLoaded = false;
+  /** Whether the application has the mirror, so that its listeners are due. */
+  #isOpen = false;
   /**
    * What has ended the mirror, unless it was closed or aborted.
    * @type {unknown}
@@ -4752,14 +4756,14 @@ var Mirror = class _Mirror {
   #readable() {
     const cause = this.#failure ?? this.#subscription.denial;
     if (cause) throw cause;
-    return this.#entries;
+    return this.#isLoaded ? this.#entries : NO_ENTRIES;
   }
   #statusByLag() {
     if (now() - this.#syncedAt > HEARTBEAT_TIMEOUT) return stale(LAGGING);
     return { isCurrent: true, hasEnded: false, reason: "" };
   }
   async #keepCurrent() {
-    this.#isLoaded = true;
+    this.#isOpen = true;
     this.#subscription.outlastsDenial = true;
     try {
       while (true) {
@@ -4789,10 +4793,15 @@ var Mirror = class _Mirror {
   }
   async #finishSync() {
     for (const key of this.#unconfirmed) await this.#set(key, void 0);
+    if (!this.#isLoaded) await this.#finishLoading();
     const idleTime = now() - this.#idleSince;
     const estimate = Math.min(now(), this.#syncedAt + idleTime + SYNCED_INTERVAL);
     this.#syncedAt = idleTime >= IDLE_TIME ? now() : estimate;
     this.#idleSince = now();
+  }
+  async #finishLoading() {
+    this.#isLoaded = true;
+    if (this.#isOpen) for (const key of this.#entries.keys()) await this.#notifyChange(key);
   }
   /**
    * @param {string} key
@@ -4810,14 +4819,18 @@ var Mirror = class _Mirror {
     }
     if (entry) this.#entries.set(key, { entry, bytes });
     else this.#entries.delete(key);
-    await this.#notify(() => this.#options.onChange?.(key, this.getEntry(key)));
+    if (this.#isLoaded) await this.#notifyChange(key);
+  }
+  /** @param {string} key */
+  #notifyChange(key) {
+    return this.#notify(() => this.#options.onChange?.(key, this.getEntry(key)));
   }
   #notifyStatus() {
     return this.#notify(() => this.#options.onStatus?.(this.status()));
   }
   /** @param {() => unknown} listener */
   async #notify(listener) {
-    if (!this.#isLoaded) return;
+    if (!this.#isOpen) return;
     const startedAt = now();
     try {
       await listener();
