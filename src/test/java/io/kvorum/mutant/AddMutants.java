@@ -5,7 +5,7 @@ import java.util.List;
 /** Adds, rate limits, takes and writes that keep the expiry. */
 final class AddMutants {
     private static final String PROPOSAL = "replication/paxos/WriteWithoutId.java";
-    private static final String BATCH = "replication/paxos/AddBatch.java";
+    private static final String BATCH = "replication/paxos/ArithmeticBatch.java";
     private static final String RATES = "sim.RateLimitSimulationTest#a_retried_call_takes_its_tokens_once";
     private static final String ONLY_RATES = "only the simulation of rate limits calls them";
     private static final String SCHEDULES = "sim.paxos.AddSchedulesTest#";

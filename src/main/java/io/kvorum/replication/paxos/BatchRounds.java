@@ -71,7 +71,7 @@ final class BatchRounds {
             return untilDeadlines(
                     run, batch::expire, own -> hasSuccessor ? handOver(run, batch, own) : propose(run, batch, own));
         }
-        AddBatch batch = new AddBatch(writes, limits);
+        ArithmeticBatch batch = new ArithmeticBatch(writes, limits);
         return untilDeadlines(run, batch::expire, own -> propose(run, batch, own));
     }
 
@@ -125,7 +125,7 @@ final class BatchRounds {
     }
 
     /** The dots are minted first: once the sum is stored, nothing may fail that a response needs. */
-    private Future<Void> propose(Run run, AddBatch batch, Versioned own) {
+    private Future<Void> propose(Run run, ArithmeticBatch batch, Versioned own) {
         return mintDots(run).compose(dots -> {
             batch.begin(dots);
             WriteWithoutId sum = WriteWithoutId.ofAdds(batch);
@@ -135,7 +135,7 @@ final class BatchRounds {
         });
     }
 
-    private Future<Void> ended(Run run, AddBatch batch, WriteWithoutId sum, ReadAnswer chosen) {
+    private Future<Void> ended(Run run, ArithmeticBatch batch, WriteWithoutId sum, ReadAnswer chosen) {
         if (sum.isOutdatedIn(chosen.versioned())) {
             return propose(run, batch, chosen.versioned());
         }

@@ -24,7 +24,7 @@ final class WriteWithoutId implements Change {
     /** Null for adds. */
     private final WriteRequest request;
 
-    private final AddBatch adds;
+    private final ArithmeticBatch adds;
     /** For adds, null until it is known which of them writes last. */
     private Dot dot;
     /** If the write was sent as a plain one first, until when its copies may still arrive; else 0. */
@@ -34,7 +34,7 @@ final class WriteWithoutId implements Change {
     /** The value that stood when {@link #own} was made; null for none. */
     private Sibling base;
 
-    private WriteWithoutId(WriteRequest request, AddBatch adds, Dot dot, Sibling sent) {
+    private WriteWithoutId(WriteRequest request, ArithmeticBatch adds, Dot dot, Sibling sent) {
         this.request = request;
         this.adds = adds;
         this.dot = dot;
@@ -48,7 +48,7 @@ final class WriteWithoutId implements Change {
     }
 
     /** The change of adds that no replica has seen yet. */
-    static WriteWithoutId ofAdds(AddBatch adds) {
+    static WriteWithoutId ofAdds(ArithmeticBatch adds) {
         return new WriteWithoutId(null, adds, null, null);
     }
 

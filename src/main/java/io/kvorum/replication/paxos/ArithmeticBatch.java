@@ -15,10 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A batch of adds without ids that share one write. Each is judged against the sum of those before it, and only the last sum is stored. The earlier sums count
- * as written and replaced at once, under ETags that no replica ever holds. The calls of a rate limit count as adds here.
+ * A batch of {@linkplain WriteRequest#isArithmetic adds and rate limit calls} without ids that share one write. Each is
+ * judged against the sum of those before it, and only the last sum is stored. The earlier sums count as written and
+ * replaced at once, under ETags that no replica ever holds.
  */
-final class AddBatch {
+final class ArithmeticBatch {
     private final List<PendingWrite> adds;
     private final RateLimitEffects limits;
     /** What became of each add in the write that was proposed; null before there is one. */
@@ -35,7 +36,7 @@ final class AddBatch {
      */
     private record Verdict(PendingWrite add, Sibling found, Sibling made, Receipt receipt) {}
 
-    AddBatch(List<PendingWrite> adds, RateLimitEffects limits) {
+    ArithmeticBatch(List<PendingWrite> adds, RateLimitEffects limits) {
         this.adds = adds;
         this.limits = limits;
     }
