@@ -114,7 +114,7 @@ public final class BatchItem {
                             + String.join(", ", new TreeSet<>(OPERATIONS.keySet())));
         }
         SHAPES.get(operation).requireKnown(said);
-        if (RequestFields.OF_QUEUE.stream().anyMatch(field -> said.get(field.name()) != null)) {
+        if (said.has(RequestFields.QUEUE.name()) || said.has(RequestFields.WAITED.name())) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
                     "\"queueMs\" and \"waitedMs\" are not allowed in a batch, because the wait would delay all later results. Send the"

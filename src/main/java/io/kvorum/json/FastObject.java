@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The fast path for reading a flat object of strings, documents, flags and counts, which covers nearly all request
+ * The fast path for reading a flat object of strings, documents, flags and whole numbers, which covers nearly all request
  * bodies. Anything else, valid or not, is left to {@link JsonShape}'s parser, which says what is wrong.
  */
 final class FastObject extends FastReader {
@@ -61,7 +61,8 @@ final class FastObject extends FastReader {
     private Object value(Kind kind) {
         Object value =
                 switch (kind) {
-                    case TEXT, LEVEL, INTEGER, TIME -> utf8OrNull();
+                    case TEXT -> utf8OrNull();
+                    case LEVEL, INTEGER, TIME -> isNext('"') ? utf8OrNull() : wholeNumberTextOrNull();
                     case ANY -> isNext('"') ? utf8OrNull() : wrapped(documentOrNull());
                     case FLAG -> flagOrNull();
                     case NUMBER -> countOrNull();
@@ -77,6 +78,12 @@ final class FastObject extends FastReader {
     private Long countOrNull() {
         long count = numberOrNegative();
         return count < 0 ? null : count;
+    }
+
+    private String wholeNumberTextOrNull() {
+        int from = at;
+        took('-');
+        return numberOrNegative() < 0 ? null : asciiText(from, at);
     }
 
     /** Skips the expected character with the white space around it, and returns whether the character was there. */

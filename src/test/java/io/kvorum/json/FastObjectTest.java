@@ -16,7 +16,9 @@ import org.junit.jupiter.api.Test;
 class FastObjectTest {
     private static final int CASES = 10_000;
     private static final JsonShape SHAPE = new JsonShape(
-            "The body", "{}", Map.of("value", Kind.ANY, "text", Kind.TEXT, "flag", Kind.FLAG, "count", Kind.NUMBER));
+            "The body",
+            "{}",
+            Map.of("value", Kind.ANY, "text", Kind.TEXT, "flag", Kind.FLAG, "count", Kind.NUMBER, "add", Kind.INTEGER));
 
     private static final String[] SPACES = {"", "", "", " ", "\r\n\t"};
     private static final String[] SCALARS = {"true", "false", "null", "0", "-0", "17", "-1.50", "2e5", "0.1E-07", "1e+2"
@@ -123,9 +125,10 @@ class FastObjectTest {
     void a_body_is_plain_and_a_damaged_one_means_the_same_to_the_parser_or_is_left_to_it() {
         Seeds.forEach(CASES, (random, i) -> {
             String count = Long.toString(random.nextLong() >>> (5 + random.nextInt(59)));
+            String amount = any(random, new String[] {count, "-" + count, "-0", "\"" + count + "\""});
             byte[] body = ("{\"flag\":" + spaced(random, Boolean.toString(random.nextBoolean())) + ",\"value\":"
                             + value(random, 1) + ",\"count\":" + spaced(random, count) + ",\"text\":" + text(random)
-                            + "}")
+                            + ",\"add\":" + spaced(random, amount) + "}")
                     .getBytes(UTF_8);
             assertThat(assertBodyAsParsed(body)).isTrue();
             assertBodyAsParsed(damaged(random, body));

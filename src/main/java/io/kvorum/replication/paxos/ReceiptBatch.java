@@ -18,8 +18,10 @@ import io.kvorum.version.Receipts;
 import io.kvorum.version.ReservedKeys;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
+import io.kvorum.version.WriteId;
 import io.vertx.core.Future;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -64,11 +66,13 @@ final class ReceiptBatch implements Change {
         /** Whether this attempt may have taken effect before the latest round, even if that finds no receipt. */
         private boolean isInDoubt;
 
-        Entry(PendingWrite write) {
+        /** @param clientHashes those of the batch's earlier writes, most of which have the same client */
+        Entry(PendingWrite write, Map<String, Long> clientHashes) {
             this.write = write;
             this.request = write.request();
             this.attempt = request.attempt();
-            this.client = attempt.id().clientHash();
+            WriteId id = attempt.id();
+            this.client = clientHashes.computeIfAbsent(id.client(), name -> id.clientHash());
             this.mayBeWritten = write.sent() != null;
         }
 
@@ -95,7 +99,9 @@ final class ReceiptBatch implements Change {
     /** Receipts are kept for {@code keepMillis}. The minter yields a fresh dot for each write. */
     ReceiptBatch(
             List<PendingWrite> writes, RateLimitEffects limits, long keepMillis, Supplier<Future<List<Dot>>> minter) {
-        this.entries = writes.stream().map(Entry::new).toList();
+        Map<String, Long> clientHashes = new HashMap<>();
+        this.entries =
+                writes.stream().map(write -> new Entry(write, clientHashes)).toList();
         this.limits = limits;
         this.keepMillis = keepMillis;
         this.minter = minter;
