@@ -193,12 +193,9 @@ public final class BatchRequest {
         return request.options().without(RequestFields.ADD);
     }
 
-    /**
-     * Serializes one attempt. Items without a value take the fast path. So do documents, which keep their spelling there, unless
-     * they must be compacted to fit on the item's line.
-     */
+    /** Serializes one attempt. A document keeps its spelling, unless it must be compacted to fit on the item's line. */
     byte[] json(RequestOptions attempt) {
-        if (request.value() == null || (item instanceof DocumentMessage message && message.isOneLine())) {
+        if (!(item instanceof DocumentMessage document) || document.isOneLine()) {
             return BatchItems.json(request, attempt, item.getLong(RequestFields.TIMEOUT.name()));
         }
         JsonObject json = new JsonObject().mergeIn(item);

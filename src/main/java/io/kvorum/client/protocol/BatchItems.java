@@ -79,8 +79,9 @@ public final class BatchItems {
             ValueJson.putInRequest(json, value, Requests.contentType(value));
         }
         if (!request.options().isEmpty()) {
-            request.and(attempt).written().forEach((field, written) -> json.putMember(field.name(), written));
-        } else if (!attempt.isEmpty()) {
+            request.written().forEach((field, written) -> json.putMember(field.name(), written));
+        }
+        if (!attempt.isEmpty()) {
             putAttempt(json, attempt);
         }
         if (timeoutMs != null) {
@@ -90,10 +91,7 @@ public final class BatchItems {
         return json.toBytes();
     }
 
-    /**
-     * Writes the attempt's fields directly. Most writes have no other options, so this saves building the map of
-     * {@link KvRequest#written}.
-     */
+    /** Writes the attempt's fields directly, which costs less than the map of {@link KvRequest#written}. */
     private static void putAttempt(FastJson json, RequestOptions attempt) {
         for (RequestField<?> field : ATTEMPT_FIELDS) {
             Object fieldValue = attempt.get(field);
