@@ -11,6 +11,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Runs the usual commands against a private node, so that the JVM loads their classes. {@code bin/kvorum} builds its class archive from
@@ -28,8 +29,13 @@ public final class TrainingRun {
             "expire a 2h",
             "add n",
             "take n",
+            "rate-limit r --rate 1 --per 1s",
             "list --long",
             "count",
+            "export DIR/keys",
+            "import DIR/keys",
+            "backup DIR/backup",
+            "restore DIR/backup --overwrite",
             "delete a",
             "delete --all --yes",
             "lock job -- true",
@@ -44,7 +50,7 @@ public final class TrainingRun {
     /**
      * Runs the commands and exits, with status 0 unless the node did not start.
      *
-     * @param args a directory for the node's data
+     * @param args a directory for the node's data and the commands' files
      */
     public static void main(String[] args) {
         Main.startLightly();
@@ -53,20 +59,23 @@ public final class TrainingRun {
         try (CommandSession session = new CommandSession()) {
             String address = "127.0.0.1:"
                     + session.await(Node.start(session.vertx(), config, false)).port();
-            COMMANDS.forEach(command -> run(command, address));
+            COMMANDS.forEach(command -> run(command, address, args[0]));
             // The node speaks no TLS, but the attempt loads most of what a client needs for it.
-            run("get a --timeout 1s", "https://" + address);
+            run("get a --timeout 1s", "https://" + address, args[0]);
         }
         System.exit(Exit.OK);
     }
 
     /** The exit status does not matter: a command that fails loads the classes that report failures. */
-    private static void run(String command, String server) {
+    private static void run(String command, String server, String directory) {
         Console console = Console.of(
                 InputStream.nullInputStream(),
                 OutputStream.nullOutputStream(),
                 System.err,
                 Map.of("KVORUM_SERVER", server));
-        Main.create(serverArgs -> Exit.USAGE).run(console, command.split(" "));
+        String[] words = Stream.of(command.split(" "))
+                .map(word -> word.replace("DIR", directory))
+                .toArray(String[]::new);
+        Main.create(serverArgs -> Exit.USAGE).run(console, words);
     }
 }

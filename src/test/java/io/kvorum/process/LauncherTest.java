@@ -142,6 +142,7 @@ class LauncherTest {
     void only_short_commands_do_without_the_optimizing_compiler() throws Exception {
         assertThat(run("--server", "import", "get", "export").lines()).contains("-XX:TieredStopAtLevel=1");
         assertThat(run("--server", "kv1", "--timeout=5s", "import", "file").lines())
+                .contains("-XX:CompileThresholdScaling=8")
                 .doesNotContain("-XX:TieredStopAtLevel=1");
         assertThat(run("delete", "--prefix=a", "--yes").lines()).contains("-XX:TieredStopAtLevel=1");
         assertThat(run().status()).isZero();
