@@ -4,6 +4,7 @@ import threading
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
 from itertools import filterfalse
+from operator import attrgetter
 from typing import TYPE_CHECKING, TypeVar
 from weakref import WeakValueDictionary
 
@@ -236,7 +237,8 @@ class Session:
             yield
         finally:
             with self.transport.mutex:
-                for request in requests:
+                # A request that was sent leaves in send(), once its connection is closed.
+                for request in filterfalse(attrgetter("is_sent"), requests):
                     self._key_order.leave(request)
 
     async def _wait_for_turns(self, requests: list[Request]) -> tuple[list[Request], list[Request]]:

@@ -11,6 +11,7 @@ import pytest
 from conftest import LONG, Mock, MockNode, problem, until
 
 from kvorum import AsyncKvorum, Kvorum, Operation, UnavailableError, UnknownOutcomeError
+from kvorum._call import Call
 from kvorum._fairness import UpdatePacing
 from kvorum._request import Request
 from kvorum._session import Session
@@ -478,6 +479,29 @@ def test_only_deletes_of_different_keys_overlap_and_a_cancellation_ends_them_all
     monkeypatch.setattr(Session, "send", record)
     node = mock("ok", "hold")
     asyncio.run(main())
+
+
+def test_a_write_follows_a_cancelled_delete_without_an_id_only_once_that_has_hung_up(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG, connections=3) as kv:
+            batch = asyncio.create_task(kv.batch(DELETES))
+            await asyncio.to_thread(until, lambda: len(node.batches) == 3)
+            batch.cancel()
+            await asyncio.wait([batch])
+            await kv.put(str(2 * 256), 1)
+
+    def record(call: Call) -> None:
+        close(call)
+        closed[call] = len(call.requests)
+
+    closed: dict[Call, int] = {}
+    close = Call.close
+    monkeypatch.setattr(Call, "close", record)
+    node = mock("ok", "hold", "hold", "ok", has_ids=False)
+    asyncio.run(main())
+    assert list(closed.values()) == [256, 256, 256, 1]
 
 
 @pytest.mark.parametrize("has_threads", [True, False])
