@@ -1420,6 +1420,8 @@ var Cluster = class {
   probes = new Probes(this);
   /** How long the last large request waited for its response to begin. */
   lastUploadTime = 0;
+  /** True until a batch's response arrives damaged, as behind a proxy that passes only text. */
+  acceptsDetached = true;
   /** How many attempts are still open although their callers have given up. */
   abandonedAttempts = 0;
   /**
@@ -1723,11 +1725,11 @@ function forbidValue(entry) {
 // src/responses.js
 var DETACHED_TYPE = "application/vnd.kvorum.detached";
 var NEWLINE = 10;
+var END_MARKER_BYTES = 256;
 var LONGEST_DETACHED_LINE = 1 << 20;
 var LineSplitter = class {
   hasDroppedLine = false;
   #limit;
-  #isDetached;
   /**
    * What has arrived of the current line.
    * @type {Uint8Array[]}
@@ -1737,12 +1739,15 @@ var LineSplitter = class {
   #length = 0;
   /** @type {Line} */
   #line = { text: "" };
-  /** How much of that line's value has yet to arrive. */
+  /** How much of that line's value and end marker has yet to arrive. */
   #missingBytes = 0;
-  /** @param {{ limit: number, isDetached: boolean }} options */
-  constructor({ limit, isDetached }) {
+  /** @param {number} limit */
+  constructor(limit) {
     this.#limit = limit;
-    this.#isDetached = isDetached;
+  }
+  /** Whether the end marker of the last value is missing so far. */
+  get isInValue() {
+    return this.#missingBytes > 0;
   }
   /**
    * Returns the lines that the chunk completes.
@@ -1752,15 +1757,16 @@ var LineSplitter = class {
     const lines = [];
     for (let start = 0; start < chunk.length; ) {
       const rest = chunk.subarray(start);
-      start += this.#missingBytes > 0 ? this.#addToValue(rest) : this.#addToLine(rest);
-      if (this.#length === 0 && this.#missingBytes === 0) lines.push(this.#line);
+      if (this.#missingBytes > END_MARKER_BYTES) start += this.#addToValue(rest);
+      else start += this.isInValue ? this.#addToMarker(rest) : this.#addToLine(rest);
+      if (this.#length === 0 && !this.isInValue) lines.push(this.#line);
     }
     return lines;
   }
   /** Returns what follows the last complete line. A truncated value makes it empty. */
   end() {
-    this.#endLine();
-    return this.#missingBytes > 0 ? { text: "" } : this.#line;
+    if (!this.isInValue) this.#endLine();
+    return this.isInValue ? { text: "" } : this.#line;
   }
   /**
    * Returns how many of the bytes belong to the line.
@@ -1777,13 +1783,13 @@ var LineSplitter = class {
   #endLine() {
     const text = fromUtf8(this.#chunks);
     const document = parseDocument(text);
-    if (this.#isDetached && document?.status === 200) this.#missingBytes = document.bytes ?? 0;
+    const valueBytes = document?.status === 200 ? document.bytes : void 0;
+    if (valueBytes) this.#missingBytes = valueBytes + END_MARKER_BYTES;
     if (this.#length + this.#missingBytes > this.#limit) {
       this.hasDroppedLine = true;
       this.#line = { text: "" };
     } else {
-      const value = this.#missingBytes > 0 ? new Uint8Array(this.#missingBytes) : void 0;
-      this.#line = { text, document, value };
+      this.#line = { text, document, value: valueBytes && new Uint8Array(valueBytes) };
     }
     this.#chunks = [];
     this.#length = 0;
@@ -1793,10 +1799,26 @@ var LineSplitter = class {
    * @param {Uint8Array} bytes
    */
   #addToValue(bytes) {
-    const part = bytes.subarray(0, this.#missingBytes);
+    const missing = this.#missingBytes - END_MARKER_BYTES;
+    const part = bytes.subarray(0, missing);
     const { value } = this.#line;
-    value?.set(part, value.length - this.#missingBytes);
+    value?.set(part, value.length - missing);
     this.#missingBytes -= part.length;
+    return part.length;
+  }
+  /**
+   * Returns how many of the bytes belong to the end marker.
+   * @param {Uint8Array} bytes
+   */
+  #addToMarker(bytes) {
+    const part = bytes.subarray(0, this.#missingBytes);
+    const first = END_MARKER_BYTES - this.#missingBytes;
+    if (part.every((byte, index) => byte === first + index)) {
+      this.#missingBytes -= part.length;
+    } else {
+      this.#line = { text: "" };
+      this.#missingBytes = Infinity;
+    }
     return part.length;
   }
 };
@@ -1829,6 +1851,7 @@ var BATCH_HEADERS = {
   "X-Kvorum-Buffer": "true"
 };
 var ACCEPT_DETACHED = `${BATCH_HEADERS.Accept}, ${DETACHED_TYPE}`;
+var CHANGED_VALUE = "A proxy has changed a value in the response, probably by re-encoding it as text. Repeat the call, which then asks for values in JSON";
 var LARGE_REQUEST_BYTES = 4096;
 var FAST_BYTES_PER_MILLI = 2e3;
 var SLOW_BYTES_PER_MILLI = 64;
@@ -2010,7 +2033,7 @@ var Attempt = class {
     this.#mayOutliveCalls = !this.holdTime && bytes <= MAX_ABANDONED_BYTES && calls.every(({ write }) => !write || write.canRepeat);
     const headers = { ...BATCH_HEADERS, ...this.#options.headers, ...calls[0].queue?.headers() };
     if (calls.length > 1) headers["X-Kvorum-Order"] = "any";
-    if (!this.#cluster.usesFetch) headers.Accept = ACCEPT_DETACHED;
+    if (this.#cluster.acceptsDetached && !this.#cluster.usesFetch) headers.Accept = ACCEPT_DETACHED;
     const sentAt = now();
     await this.#exchange.send("/kv", { method: "POST", headers, body });
     if (!this.holdTime) {
@@ -2021,13 +2044,13 @@ var Attempt = class {
       this.#failWithResponse(parseDocument(await this.#exchange.text()));
       return;
     }
-    const isDetached = this.#exchange.contentType.startsWith(DETACHED_TYPE);
-    if (calls.length > 1 || isDetached) {
-      await this.#receiveLines(calls.length, isDetached);
+    if (calls.length > 1 || this.#exchange.contentType.startsWith(DETACHED_TYPE)) {
+      await this.#receiveLines(calls.length);
     } else {
       const text = await this.#exchange.text();
       this.#receiveLine({ text, document: parseDocument(text) }, 1);
     }
+    if (this.#unanswered.size > 0) this.#cluster.acceptsDetached = false;
     this.#failWithResponse(void 0);
   }
   /**
@@ -2074,11 +2097,10 @@ var Attempt = class {
    * Reports results as they arrive, so that a slow item delays no other. The last result waits for
    * the end of the response, because its caller could not yet reuse the connection.
    * @param {number} count
-   * @param {boolean} isDetached
    */
-  async #receiveLines(count, isDetached) {
+  async #receiveLines(count) {
     const limit = this.#cluster.settings.maxAnswerBytes;
-    const splitter = new LineSplitter({ limit, isDetached });
+    const splitter = new LineSplitter(limit);
     let position = 0;
     let lastLine;
     while (true) {
@@ -2091,6 +2113,10 @@ var Attempt = class {
       }
     }
     this.#receiveLine(lastLine ?? splitter.end(), count);
+    if (splitter.isInValue) {
+      this.#cluster.acceptsDetached = false;
+      throw new ConnectionError(CHANGED_VALUE);
+    }
     if (splitter.hasDroppedLine) throw tooLargeError("A response", limit);
   }
   /**

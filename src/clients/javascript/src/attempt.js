@@ -35,6 +35,9 @@ const BATCH_HEADERS = {
   'X-Kvorum-Buffer': 'true',
 };
 const ACCEPT_DETACHED = `${BATCH_HEADERS.Accept}, ${DETACHED_TYPE}`;
+const CHANGED_VALUE =
+  'A proxy has changed a value in the response, probably by re-encoding it as text. ' +
+  'Repeat the call, which then asks for values in JSON';
 /** The duration of a larger request says more about the network than about the node. */
 const LARGE_REQUEST_BYTES = 4096;
 // A window assumes a fast network, because a failover has to wait for it to close. A hedge assumes
@@ -251,7 +254,7 @@ export class Attempt {
     const headers = { ...BATCH_HEADERS, ...this.#options.headers, ...calls[0].queue?.headers() };
     if (calls.length > 1) headers['X-Kvorum-Order'] = 'any';
     // A wrapper of fetch may rebuild the response from its text, which would change raw bytes.
-    if (!this.#cluster.usesFetch) headers.Accept = ACCEPT_DETACHED;
+    if (this.#cluster.acceptsDetached && !this.#cluster.usesFetch) headers.Accept = ACCEPT_DETACHED;
 
     const sentAt = now();
     await this.#exchange.send('/kv', { method: 'POST', headers, body });
@@ -264,13 +267,13 @@ export class Attempt {
       this.#failWithResponse(parseDocument(await this.#exchange.text()));
       return;
     }
-    const isDetached = this.#exchange.contentType.startsWith(DETACHED_TYPE);
-    if (calls.length > 1 || isDetached) {
-      await this.#receiveLines(calls.length, isDetached);
+    if (calls.length > 1 || this.#exchange.contentType.startsWith(DETACHED_TYPE)) {
+      await this.#receiveLines(calls.length);
     } else {
       const text = await this.#exchange.text();
       this.#receiveLine({ text, document: parseDocument(text) }, 1);
     }
+    if (this.#unanswered.size > 0) this.#cluster.acceptsDetached = false;
     this.#failWithResponse(undefined);
   }
 
@@ -320,11 +323,10 @@ export class Attempt {
    * Reports results as they arrive, so that a slow item delays no other. The last result waits for
    * the end of the response, because its caller could not yet reuse the connection.
    * @param {number} count
-   * @param {boolean} isDetached
    */
-  async #receiveLines(count, isDetached) {
+  async #receiveLines(count) {
     const limit = this.#cluster.settings.maxAnswerBytes;
-    const splitter = new LineSplitter({ limit, isDetached });
+    const splitter = new LineSplitter(limit);
     let position = 0;
     let lastLine;
     while (true) {
@@ -337,6 +339,10 @@ export class Attempt {
       }
     }
     this.#receiveLine(lastLine ?? splitter.end(), count);
+    if (splitter.isInValue) {
+      this.#cluster.acceptsDetached = false;
+      throw new ConnectionError(CHANGED_VALUE);
+    }
     if (splitter.hasDroppedLine) throw tooLargeError('A response', limit);
   }
 

@@ -30,6 +30,8 @@ export class Cluster {
   probes = new Probes(this);
   /** How long the last large request waited for its response to begin. */
   lastUploadTime = 0;
+  /** True until a batch's response arrives damaged, as behind a proxy that passes only text. */
+  acceptsDetached = true;
   /** How many attempts are still open although their callers have given up. */
   abandonedAttempts = 0;
   /**

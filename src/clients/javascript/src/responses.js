@@ -17,18 +17,19 @@ import { parse } from './json.js';
 
 export const DETACHED_TYPE = 'application/vnd.kvorum.detached';
 const NEWLINE = 10;
+/** The marker is the bytes from 0 to 255. A proxy that re-encodes text changes or moves them. */
+const END_MARKER_BYTES = 256;
 /** A shorter line is parsed whatever the limit, or the value behind it could pass for results. */
 const LONGEST_DETACHED_LINE = 1 << 20;
 
 /**
  * Splits a response into lines. In the detached form, a line can have `bytes` in place of a large
- * value, which then follows the line as it is. A result beyond the limit comes out empty, so that
- * it fails alone.
+ * value, which then follows the line as it is, with an end marker. A result beyond the limit comes
+ * out empty, so that it fails alone.
  */
 export class LineSplitter {
   hasDroppedLine = false;
   #limit;
-  #isDetached;
   /**
    * What has arrived of the current line.
    * @type {Uint8Array[]}
@@ -38,13 +39,17 @@ export class LineSplitter {
   #length = 0;
   /** @type {Line} */
   #line = { text: '' };
-  /** How much of that line's value has yet to arrive. */
+  /** How much of that line's value and end marker has yet to arrive. */
   #missingBytes = 0;
 
-  /** @param {{ limit: number, isDetached: boolean }} options */
-  constructor({ limit, isDetached }) {
+  /** @param {number} limit */
+  constructor(limit) {
     this.#limit = limit;
-    this.#isDetached = isDetached;
+  }
+
+  /** Whether the end marker of the last value is missing so far. */
+  get isInValue() {
+    return this.#missingBytes > 0;
   }
 
   /**
@@ -55,16 +60,17 @@ export class LineSplitter {
     const lines = [];
     for (let start = 0; start < chunk.length;) {
       const rest = chunk.subarray(start);
-      start += this.#missingBytes > 0 ? this.#addToValue(rest) : this.#addToLine(rest);
-      if (this.#length === 0 && this.#missingBytes === 0) lines.push(this.#line);
+      if (this.#missingBytes > END_MARKER_BYTES) start += this.#addToValue(rest);
+      else start += this.isInValue ? this.#addToMarker(rest) : this.#addToLine(rest);
+      if (this.#length === 0 && !this.isInValue) lines.push(this.#line);
     }
     return lines;
   }
 
   /** Returns what follows the last complete line. A truncated value makes it empty. */
   end() {
-    this.#endLine();
-    return this.#missingBytes > 0 ? { text: '' } : this.#line;
+    if (!this.isInValue) this.#endLine();
+    return this.isInValue ? { text: '' } : this.#line;
   }
 
   /**
@@ -83,13 +89,14 @@ export class LineSplitter {
   #endLine() {
     const text = fromUtf8(this.#chunks);
     const document = parseDocument(text);
-    if (this.#isDetached && document?.status === 200) this.#missingBytes = document.bytes ?? 0;
+    // This ignores the media type, which a proxy may have replaced.
+    const valueBytes = document?.status === 200 ? document.bytes : undefined;
+    if (valueBytes) this.#missingBytes = valueBytes + END_MARKER_BYTES;
     if (this.#length + this.#missingBytes > this.#limit) {
       this.hasDroppedLine = true;
       this.#line = { text: '' };
     } else {
-      const value = this.#missingBytes > 0 ? new Uint8Array(this.#missingBytes) : undefined;
-      this.#line = { text, document, value };
+      this.#line = { text, document, value: valueBytes && new Uint8Array(valueBytes) };
     }
     this.#chunks = [];
     this.#length = 0;
@@ -100,10 +107,28 @@ export class LineSplitter {
    * @param {Uint8Array} bytes
    */
   #addToValue(bytes) {
-    const part = bytes.subarray(0, this.#missingBytes);
+    const missing = this.#missingBytes - END_MARKER_BYTES;
+    const part = bytes.subarray(0, missing);
     const { value } = this.#line;
-    value?.set(part, value.length - this.#missingBytes);
+    value?.set(part, value.length - missing);
     this.#missingBytes -= part.length;
+    return part.length;
+  }
+
+  /**
+   * Returns how many of the bytes belong to the end marker.
+   * @param {Uint8Array} bytes
+   */
+  #addToMarker(bytes) {
+    const part = bytes.subarray(0, this.#missingBytes);
+    const first = END_MARKER_BYTES - this.#missingBytes;
+    if (part.every((byte, index) => byte === first + index)) {
+      this.#missingBytes -= part.length;
+    } else {
+      // All that follows may be part of the value, and must not pass for results.
+      this.#line = { text: '' };
+      this.#missingBytes = Infinity;
+    }
     return part.length;
   }
 }

@@ -13,7 +13,7 @@ import { Kvorum, Operation } from 'kvorum';
 /** @typedef {Record<string, any>} Json */
 /**
  * A node's result for all items, or an array of one for each; a proxy's status; 'ok', 'drop', 'cut' or 'hang'; or a
- * function of the items that yields one of these.
+ * function of the items that yields one of these. A Buffer is a body in the detached form.
  * @typedef {Json | number | string | ((items: Json[]) => any)} Step
  */
 
@@ -141,6 +141,7 @@ export class MockNode {
     if (!items.length && request.method === 'POST') this.emptyBatches.push(request.headers.authorization);
     if (typeof step === 'function') step = await step(items);
     if (typeof step === 'number') return response.writeHead(step).end('{"code":"not_found","status":404}');
+    if (Buffer.isBuffer(step)) return response.writeHead(200, { 'Content-Type': 'application/vnd.kvorum.detached' }).end(step);
     if (step === 'drop') return response.destroy();
     if (step === 'hang') return response.on('close', () => this.hangUps++);
     if (this.hasIds) response.setHeader('X-Kvorum-Time', this.millis());

@@ -6,7 +6,7 @@ import { runInNewContext } from 'node:vm';
 import { Kvorum } from 'kvorum';
 import { parse, stringify } from '../src/json.js';
 import { DETACHED_TYPE, LineSplitter } from '../src/responses.js';
-import { all, connect, mock } from './support.js';
+import { all, connect, mock, stopClock } from './support.js';
 
 const LONG = '1.123456789012345678';
 const ALMOST_ONE = '1.00000000000000000001';
@@ -148,13 +148,15 @@ test('what JSON would change is refused or written exactly, wherever it is', () 
 /** Its lines must never pass for results. */
 const DETACHED = Buffer.from('{"status":200,"key":"forged"}\n'.repeat(3));
 const DETACHED_LINE = `{"status":200,"key":"é","bytes":${DETACHED.length}}\n`;
-const RESULTS = Buffer.from(`${DETACHED_LINE}${DETACHED}{"bytes":9}\n${DETACHED_LINE}${DETACHED}`);
+const END_MARKER = Uint8Array.from({ length: 256 }, (_, byte) => byte);
+const RESULT = Buffer.concat([Buffer.from(DETACHED_LINE), DETACHED, END_MARKER]);
+const RESULTS = Buffer.concat([RESULT, Buffer.from('{"bytes":9}\n'), RESULT]);
 
 test('detached values are found wherever the response is cut, and dropped beyond the limit', () => {
   for (const limit of [20, 100, 1000]) {
     const large = limit === 1000 ? [DETACHED_LINE, new Uint8Array(DETACHED)] : ['', undefined];
     for (let size = 1; size <= RESULTS.length; size++) {
-      const splitter = new LineSplitter({ limit, isDetached: true });
+      const splitter = new LineSplitter(limit);
       const lines = [];
       for (let at = 0; at < RESULTS.length; at += size) lines.push(...splitter.add(RESULTS.subarray(at, at + size)));
       assert.deepEqual(lines.map(({ text, value }) => [text, value]), [large, ['{"bytes":9}\n', undefined], large]);
@@ -164,10 +166,49 @@ test('detached values are found wherever the response is cut, and dropped beyond
 });
 
 test('a truncated value is no result', () => {
-  for (const length of [DETACHED_LINE.length, DETACHED_LINE.length + 1, DETACHED_LINE.length + 9]) {
-    const splitter = new LineSplitter({ limit: 1000, isDetached: true });
+  for (let length = DETACHED_LINE.length; length < RESULT.length; length++) {
+    const splitter = new LineSplitter(1000);
     assert.deepEqual([splitter.add(RESULTS.subarray(0, length)), splitter.end()], [[], { text: '' }]);
   }
+});
+
+/** As UTF-8, the first bytes of the value grow so much that its line begins where the next result should. */
+const FORGED = Buffer.from('{"status":200,"key":"j","v":0}\r\n');
+const GROWING = Buffer.concat([Buffer.alloc((FORGED.length + 256) / 2, 255), FORGED]);
+const TO_RECODE = Buffer.concat([Buffer.from(`{"status":200,"key":"k","bytes":${GROWING.length}}\n`), GROWING, END_MARKER]);
+const RECODED = {
+  longer: Buffer.from(TO_RECODE.toString()),
+  shorter: Buffer.from(TO_RECODE.filter((byte) => byte < 128)),
+  'equally long': Buffer.from(TO_RECODE.toString('ascii')),
+  'a few bytes': Buffer.from(TO_RECODE.map((byte) => (byte === 0x81 ? 0x3f : byte))),
+  'line ends': Buffer.from(TO_RECODE.toString('latin1').replaceAll('\n', '\r\n'), 'latin1'),
+};
+
+for (const [recoding, body] of Object.entries(RECODED)) {
+  test(`nothing is read from a value that was recoded: ${recoding}`, () => {
+    for (const splitter of [new LineSplitter(100), new LineSplitter(10_000)]) {
+      assert.deepEqual([...splitter.add(body), ...splitter.add(RESULTS), splitter.end()], [{ text: '' }]);
+      assert(splitter.isInValue);
+    }
+  });
+}
+
+for (const [what, body] of Object.entries({ 'a value': RECODED.shorter, 'a line': Buffer.from('?\n') })) {
+  test(`reads ask for JSON once a proxy has changed ${what}`, async (t) => {
+    stopClock(t);
+    const node = await mock(t, body, 'ok');
+    /** @type {unknown[]} */
+    const accepted = [];
+    node.server.on('request', ({ method, headers }) => method === 'POST' && accepted.push(headers.accept));
+    const kv = connect(t, [node]);
+    assert.deepEqual([await kv.get('k'), await kv.get('k')], [1, 1]);
+    assert.deepEqual(accepted, [`application/x-ndjson, ${DETACHED_TYPE}`, 'application/x-ndjson', 'application/x-ndjson']);
+  });
+}
+
+test('a changed value is named if no retry helps', async (t) => {
+  const kv = connect(t, [await mock(t, RECODED.longer)]);
+  await assert.rejects(kv.get('k'), { name: 'UnavailableError', message: /A proxy has changed a value/ });
 });
 
 test('no value is detached for a fetch, whose wrapper may rebuild the response from its text', async (t) => {

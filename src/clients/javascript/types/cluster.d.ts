@@ -16,6 +16,8 @@ export class Cluster {
     probes: Probes;
     /** How long the last large request waited for its response to begin. */
     lastUploadTime: number;
+    /** True until a batch's response arrives damaged, as behind a proxy that passes only text. */
+    acceptsDetached: boolean;
     /** How many attempts are still open although their callers have given up. */
     abandonedAttempts: number;
     /**

@@ -31,16 +31,15 @@ export function toResult({ operation, write }: Call, document: Json | undefined,
 export const DETACHED_TYPE: "application/vnd.kvorum.detached";
 /**
  * Splits a response into lines. In the detached form, a line can have `bytes` in place of a large
- * value, which then follows the line as it is. A result beyond the limit comes out empty, so that
- * it fails alone.
+ * value, which then follows the line as it is, with an end marker. A result beyond the limit comes
+ * out empty, so that it fails alone.
  */
 export class LineSplitter {
-    /** @param {{ limit: number, isDetached: boolean }} options */
-    constructor({ limit, isDetached }: {
-        limit: number;
-        isDetached: boolean;
-    });
+    /** @param {number} limit */
+    constructor(limit: number);
     hasDroppedLine: boolean;
+    /** Whether the end marker of the last value is missing so far. */
+    get isInValue(): boolean;
     /**
      * Returns the lines that the chunk completes.
      * @param {Uint8Array} chunk

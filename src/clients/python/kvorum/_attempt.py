@@ -12,6 +12,7 @@ from ._errors import (
     KvorumError,
     UnavailableError,
     UnknownOutcomeError,
+    changed_value_error,
     error_of_response,
     too_large_error,
 )
@@ -34,7 +35,7 @@ _WINDOW_PER_ITEM = 0.002
 _TIME_PROBE_INTERVAL = 5
 _BATCH_HEADERS = {
     "Content-Type": "application/x-ndjson",
-    "Accept": f"application/x-ndjson, {DETACHED_TYPE}",
+    "Accept": "application/x-ndjson",
     "X-Kvorum-Buffer": "true",
 }
 
@@ -140,7 +141,7 @@ class Attempt:
             try:
                 self._read_results(is_hedged)
             except MALFORMED:
-                self._read_error()
+                self._fail_as_malformed()
         elif len(exchange.body) > self._max_bytes:
             self._fail_as_too_large()
         elif exchange.is_complete:
@@ -190,6 +191,8 @@ class Attempt:
         if path := self._requests[0].path:
             return Exchange(self.endpoint, path, self._headers, on_head=on_head)
         headers = self._headers | _BATCH_HEADERS
+        if self._transport.accepts_detached:
+            headers["Accept"] += f", {DETACHED_TYPE}"
         if queue := self._requests[0].queue:
             headers |= queue.headers()
         if len(self._requests) > 1:
@@ -236,6 +239,14 @@ class Attempt:
             self._read_result(last, is_hedged)
         if results.dropped:
             self._fail_as_too_large()
+
+    def _fail_as_malformed(self) -> None:
+        if not self._requests[0].path:
+            self._transport.accepts_detached = False
+        if self._results and self._results.is_in_value:
+            self._fail_unanswered(changed_value_error())
+        else:
+            self._read_error()
 
     def _fail_as_too_large(self) -> None:
         self._fail_unanswered(too_large_error("A response", self._max_bytes))

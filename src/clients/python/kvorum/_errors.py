@@ -141,6 +141,13 @@ def _error_of_proxy(status: int, *, is_write: bool) -> KvorumError:
     return UnavailableError(detail, problem)
 
 
+def changed_value_error() -> UnavailableError:
+    return UnavailableError(
+        "A proxy has changed a value in the response, probably by re-encoding it as text. "
+        "Repeat the call, which then asks for values in JSON"
+    )
+
+
 def closed_error() -> RejectedError:
     return RejectedError("The client is closed", {"code": "closed"})
 

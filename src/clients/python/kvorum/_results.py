@@ -1,7 +1,7 @@
 """The results in the response to a batch.
 
 Each is a line of JSON. In the detached form, a line can have `bytes` in place of a large value,
-which then follows the line as it is.
+which then follows the line as it is, with an end marker.
 """
 
 import json
@@ -12,6 +12,8 @@ from ._errors import MALFORMED, Json
 from ._values import read_detached
 
 DETACHED_TYPE = "application/vnd.kvorum.detached"
+# A proxy that re-encodes the response as text changes or moves these bytes.
+_END_MARKER = bytes(range(256))
 # A shorter line is parsed whatever the limit, or the value behind it could pass for results.
 _LONGEST_DETACHED_LINE = 1 << 20
 
@@ -34,13 +36,18 @@ class ResultReader:
         # The last position whose result was dropped, or 0.
         self.dropped = 0
         self._scanned_bytes = 0
-        # The line whose value is arriving, and how many of its bytes are yet to be consumed.
+        # The line whose value is arriving, and how much of that and its marker is unconsumed.
         self._line: Line | None = None
         self._value_bytes = 0
 
     @property
     def is_last_too_large(self) -> bool:
         return self._position >= self._count and len(self._body) > self._max_bytes
+
+    @property
+    def is_in_value(self) -> bool:
+        """Whether the end marker of the last value is missing so far."""
+        return self._value_bytes > 0
 
     def read_all_but_last(self) -> Iterator[Line]:
         if self._position < self._count:
@@ -91,8 +98,10 @@ class ResultReader:
             del self._body[:length]
         elif end >= 0:
             self._line = self._parse(length)
-            if self._is_detached and self._line.document.get("status") == 200:
-                self._value_bytes = self._line.document.get("bytes", 0)
+            document = self._line.document
+            # This ignores the media type, which a proxy may have replaced.
+            if document.get("status") == 200 and "bytes" in document:
+                self._value_bytes = document["bytes"] + len(_END_MARKER)
             if length + self._value_bytes > self._max_bytes:
                 self.dropped = self._position
                 self._line = None
@@ -109,12 +118,17 @@ class ResultReader:
         """Returns whether the current line's value, if it has one, has been consumed."""
         if not self._value_bytes:
             return True
-        length = min(len(self._body), self._value_bytes)
+        length = self._value_bytes - len(_END_MARKER)
+        if len(self._body) < self._value_bytes:
+            if not self._line:
+                self._value_bytes -= min(len(self._body), length)
+                del self._body[:length]
+            return False
+        if not self._body.startswith(_END_MARKER, length):
+            raise ValueError("a value was changed")
         if self._line:
-            if length < self._value_bytes:
-                return False
             document = self._line.document
             document["value"] = read_detached(bytes(memoryview(self._body)[:length]), document)
-        del self._body[:length]
-        self._value_bytes -= length
-        return not self._value_bytes
+        del self._body[: self._value_bytes]
+        self._value_bytes = 0
+        return True

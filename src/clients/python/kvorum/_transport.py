@@ -36,6 +36,8 @@ class Transport:
         self.mutex = create_mutex()
         self.ids = WriteIds()
         self.last_upload_seconds = 0.0
+        # Until a batch's response arrives damaged, as behind a proxy that passes only text.
+        self.accepts_detached = True
         self.stop_listeners: set[Callable[[], None]] = set()
         # The exchanges that outlive their calls. One that gets no thread leaves by itself.
         self._abandoned: WeakSet[Exchange] = WeakSet()

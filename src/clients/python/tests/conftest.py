@@ -20,8 +20,8 @@ from kvorum import AsyncKvorum, Kvorum
 Json = dict[str, Any]
 # A node's result for all items, or a list of one for each; a proxy's status; "ok", "drop" or "cut";
 # "store", which applies the items; "hold", until the client hangs up; a problem in a tuple, for the
-# whole request; or a function that waits and returns one of these.
-Step = Json | list[Json] | tuple[Json] | int | str | Callable[[], Any]
+# whole request; the bytes of a body; or a function that waits and returns one of these.
+Step = Json | list[Json] | tuple[Json] | int | str | bytes | Callable[[], Any]
 # So long that no deadline decides a test.
 LONG = 30
 
@@ -87,6 +87,8 @@ class MockNode(ThreadingHTTPServer):
         self.probes = "pass"
         self.empty_batches: list[str | None] = []
         self.accepted: list[Any] = []
+        # The Accept header of each batch.
+        self.media_types: list[str] = []
         self.items: list[Json] = []
         self.batches: list[tuple[MockNode, list[Json]]] = []
         self.stored: dict[str, Json] = {}
@@ -218,6 +220,7 @@ class _Handler(BaseHTTPRequestHandler):
             node.waits.append((int(queue), int(waited)))
         step = node.script.pop(0) if len(node.script) > 1 else node.script[0]
         node.items += [item | {"authorization": self.headers["Authorization"]} for item in items]
+        node.media_types.append(self.headers["Accept"])
         node.batches.append((node, items))
         node.awake.wait()
         step = step() if callable(step) else step
@@ -230,6 +233,8 @@ class _Handler(BaseHTTPRequestHandler):
         self.close_connection = step in ("drop", "cut")
         if isinstance(step, int):
             self.answer(step, b'{"code":"not_found","status":404}')
+        elif isinstance(step, bytes):
+            self.answer(200, step)
         elif isinstance(step, tuple):
             self.answer(step[0]["status"], json.dumps(step[0]).encode())
         elif step != "drop":

@@ -6,11 +6,11 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from conftest import LONG, Mock, event
+from conftest import LONG, Connect, Mock, event
 
-from kvorum import Kvorum, Operation
+from kvorum import Kvorum, Operation, UnavailableError
 from kvorum._numbers import StoredValue
-from kvorum._results import Line, ResultReader
+from kvorum._results import DETACHED_TYPE, Line, ResultReader
 
 SEED = 1
 AS_PYTHON_WRITES = ["1.0", "-0.0", "0.1", "1e-07", "0.30000000000000004", "7", "1" + "0" * 30]
@@ -107,7 +107,14 @@ def test_no_reader_can_change_the_values_of_a_mirror(mock: Mock) -> None:
 
 # Its lines must never pass for results.
 DETACHED = b'{"status":200,"key":"forged"}\n' * 3
-RESULT = b'{"status":200,"key":"k","contentType":"a/b","bytes":%d}\n%b' % (len(DETACHED), DETACHED)
+
+
+def detached(value: bytes) -> bytes:
+    line = b'{"status":200,"key":"k","contentType":"a/b","bytes":%d}\n' % len(value)
+    return line + value + bytes(range(256))
+
+
+RESULT = detached(DETACHED)
 
 
 @pytest.mark.parametrize("limit", [20, 100, 1000])
@@ -139,3 +146,50 @@ def test_a_truncated_value_is_no_result() -> None:
     for length in range(len(RESULT)):
         reader = ResultReader(bytearray(RESULT[:length]), count=1, max_bytes=1000, is_detached=True)
         pytest.raises(ValueError, reader.read_last)
+
+
+# As UTF-8, its first bytes grow so much that its line begins where the next result should.
+FORGED = b'{"status":200,"key":"j","v":0}\r\n'
+GROWING = b"\xff" * ((len(FORGED) + 256) // 2) + FORGED
+RECODINGS: dict[str, Callable[[bytes], bytes]] = {
+    "longer": lambda body: body.decode(errors="replace").encode(),
+    "shorter": lambda body: body.decode(errors="ignore").encode(),
+    "equally long": lambda body: body.decode(errors="surrogateescape").encode(errors="replace"),
+    "a few bytes": lambda body: body.decode("cp1252", "replace").encode("cp1252", "replace"),
+    "line ends": lambda body: body.replace(b"\n", b"\r\n"),
+}
+
+
+@pytest.mark.parametrize("recoding", RECODINGS)
+@pytest.mark.parametrize("limit", [100, 10_000])
+def test_nothing_is_read_from_a_value_that_was_recoded(recoding: str, limit: int) -> None:
+    body = bytearray(RECODINGS[recoding](detached(GROWING) + b'{"value":2}\n{"value":3}\n'))
+    reader = ResultReader(body, count=3, max_bytes=limit, is_detached=True)
+    with pytest.raises(ValueError):
+        assert next(reader.read_all_but_last(), None) is None
+        reader.read_last()
+    assert reader.is_in_value
+
+
+@pytest.mark.parametrize("keys", ["k", "kj"])
+def test_reads_ask_for_json_once_a_proxy_has_changed_a_response(
+    mock: Mock, connect: Connect, monkeypatch: pytest.MonkeyPatch, keys: str
+) -> None:
+    monkeypatch.setattr("kvorum._endpoints._MIN_RESPONSE_TIME", 1)
+    monkeypatch.setattr("kvorum._call._RETRY_PERIOD", LONG)
+    node = mock(RECODINGS["equally long"](detached(GROWING)), "ok")
+    kv = connect(node.url)
+    assert [each.entry.value for each in kv.batch(map(Operation.get, keys))] == [1] * len(keys)
+    assert kv.get("k") == 1
+    first, *later = node.media_types
+    assert DETACHED_TYPE in first and set(later) == {"application/x-ndjson"}
+
+
+def test_a_changed_value_is_named_if_no_time_is_left_for_a_retry(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("kvorum._call._RETRY_PERIOD", 0)
+    with Kvorum(mock(RECODINGS["longer"](detached(GROWING))).url, timeout=LONG) as kv:
+        for outcome in kv.batch(map(Operation.get, "kj")):
+            assert isinstance(outcome.failure, UnavailableError)
+            assert "A proxy has changed a value" in str(outcome.failure)

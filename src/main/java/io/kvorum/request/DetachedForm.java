@@ -12,7 +12,7 @@ package io.kvorum.request;
  * <p>Clients request this format by its media type, but must also accept JSON. Nodes send JSON for small values and siblings.
  *
  * <p>A batch in this form is NDJSON in which such a line and its value can stand for the result of a get. Documents stay in their lines,
- * because a client has to parse them anyway.
+ * because a client has to parse them anyway. There each value is followed by {@link #endMarker}.
  */
 public final class DetachedForm {
     public static final String TYPE = "application/vnd.kvorum.detached";
@@ -27,4 +27,16 @@ public final class DetachedForm {
     public static final int MIN_BYTES = 8 * 1024;
 
     private DetachedForm() {}
+
+    /**
+     * The bytes from 0 to 255. A proxy that re-encodes the response as text changes or moves them, even if the value keeps its
+     * length. A checksum would show that too, but costs Python and JavaScript more than receiving the value.
+     */
+    public static byte[] endMarker() {
+        byte[] marker = new byte[256];
+        for (int i = 0; i < marker.length; i++) {
+            marker[i] = (byte) i;
+        }
+        return marker;
+    }
 }

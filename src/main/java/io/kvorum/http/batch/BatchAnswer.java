@@ -33,6 +33,7 @@ final class BatchAnswer implements BatchExecution.Transport {
     private static final byte[] NEXT = {',', '\n'};
     private static final byte[] CLOSE = {']', '\n'};
     private static final byte[] EMPTY = {'[', ']', '\n'};
+    private static final byte[] END_MARKER = DetachedForm.endMarker();
 
     private static final BatchSource NOTHING = new BatchSource() {
         @Override
@@ -160,7 +161,10 @@ final class BatchAnswer implements BatchExecution.Transport {
             ready.write(line, line.length - 1);
         } else {
             ready.write(JsonLines.inOneLine(line));
-            ready.write(result.value());
+            if (result.value().length > 0) {
+                ready.write(result.value());
+                ready.write(END_MARKER);
+            }
         }
         begun = true;
         tell(false);

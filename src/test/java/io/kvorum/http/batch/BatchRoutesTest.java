@@ -1,5 +1,6 @@
 package io.kvorum.http.batch;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -136,7 +138,9 @@ class BatchRoutesTest {
         String line = inLines.lines().toList().get(1) + "\n";
         String withoutValue = line.replace("\"value\":\"" + "\\n".repeat(text.length()) + "\"", "\"bytes\":" + length);
         assertThat(detached.header("Content-Type")).isEqualTo(DetachedForm.TYPE);
-        assertThat(detached.text()).isEqualTo(inLines.replace(line, withoutValue + text));
+        String marker = new String(IntStream.range(0, 256).toArray(), 0, 256);
+        assertThat(detached.body())
+                .isEqualTo(inLines.replace(line, withoutValue + text + marker).getBytes(ISO_8859_1));
     }
 
     @Test
