@@ -12,6 +12,7 @@ import java.util.List;
  * are sent.
  */
 final class BodyParts {
+    /** The most bytes in one write, apart from its largest part. */
     private static final int WRITTEN_TOGETHER = 64 * 1024;
 
     /** Parts of this average size cost more to copy than to wrap. */
@@ -25,15 +26,21 @@ final class BodyParts {
     }
 
     /**
-     * Writes the parts from the given index on. Small parts are combined, because each write costs a system call and a
-     * packet. Writing pauses while the socket's queue is full, so that a batch of large records is not in memory twice.
+     * Writes the parts from the given index on. Small parts are combined, also with one large part, because each write
+     * costs a system call and a packet. Writing pauses while the socket's queue is full, so that a batch of large records
+     * is not in memory twice.
      */
     private static Future<Void> writeParts(HttpServerResponse response, List<byte[]> parts, int from) {
         int next = from;
         while (next < parts.size() && !response.closed()) {
             int first = next++;
             int length = parts.get(first).length;
-            while (next < parts.size() && length + parts.get(next).length <= WRITTEN_TOGETHER) {
+            int largest = length;
+            while (next < parts.size()) {
+                largest = Math.max(largest, parts.get(next).length);
+                if (length - largest + parts.get(next).length > WRITTEN_TOGETHER) {
+                    break;
+                }
                 length += parts.get(next++).length;
             }
             Buffer together = joined(parts.subList(first, next), length);
