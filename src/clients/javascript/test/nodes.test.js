@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { ConditionFailedError, DELETE, Kvorum, Operation, RejectedError, SiblingsError } from 'kvorum';
+import { LineSplitter } from '../src/responses.js';
 import { all, connect, fillQuota, LONG, newKey, program, setting, until } from './support.js';
 
 test('a value comes back with its type', async (t) => {
@@ -32,11 +33,13 @@ test('large values keep their types and metadata in a shared request', async (t)
     await kv.put(`${key}e`, [text]),
     await kv.put(`${key}f`, binary),
   ];
+  const splits = t.mock.method(LineSplitter.prototype, 'add').mock;
   const read = await Promise.all([...written, written[5]].map((entry) => kv.getEntry(entry.key)));
   /** @param {any} entry */
   const facts = ({ value, etag, expires, contentType }) => [value, etag, expires, contentType];
   assert.deepEqual(read.map(facts), [...written, written[5]].map(facts));
   assert.notEqual(read[5]?.value.buffer, read[6]?.value.buffer);
+  assert(splits.calls.some(({ result }) => result?.some(({ value }) => value)), 'no value was detached');
 });
 
 test('any key works', async (t) => {

@@ -88,7 +88,12 @@ def test_a_value_comes_back_with_its_type(kv: Kvorum, key: str, value: object) -
     assert kv.get(key) is None and kv.take(key, "missing") == "missing"
 
 
-def test_large_values_keep_their_types_and_metadata_in_a_batch(kv: Kvorum, key: str) -> None:
+def test_large_values_keep_their_types_and_metadata_in_a_batch(
+    kv: Kvorum, key: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(
+        "kvorum._attempt.Attempt._fail_as_malformed", lambda _: pytest.fail("fell back to JSON")
+    )
     text, binary = "\ufeffé\n\ufffd" * 3000, b"\xff\n" * 50_000
     written = [
         kv.put(key + "a", text, ttl=60),
