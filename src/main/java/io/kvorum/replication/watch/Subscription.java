@@ -250,19 +250,11 @@ final class Subscription {
         List<ViewKey> unlisted = new ArrayList<>();
         int next = 0;
         for (Notice notice : page.notices()) {
-            ViewKey same = null;
-            while (same == null && next < held.size()) {
-                ViewKey key = held.get(next);
-                if (key.key.equals(notice.key())) {
-                    same = key;
-                } else if (Utf8.compare(key.key, notice.key()) < 0) {
-                    unlisted.add(key);
-                } else {
-                    break;
-                }
-                next++;
+            while (next < held.size() && Utf8.compare(held.get(next).key, notice.key()) < 0) {
+                unlisted.add(held.get(next++));
             }
-            compare(notice, page.position(), same);
+            boolean isHeld = next < held.size() && held.get(next).key.equals(notice.key());
+            compare(notice, page.position(), isHeld ? held.get(next++) : null);
         }
         unlisted.addAll(held.subList(next, held.size()));
         for (ViewKey key : unlisted) {
