@@ -26,8 +26,6 @@ from .tls import Tls
 # How long an address of a host has before the next one is tried beside it, as in RFC 8305.
 HEAD_START = 0.25
 _READ_BYTES = 1 << 16
-# For a read that follows a full one. Allocating this much would slow down small responses.
-_LARGE_READ_BYTES = 1 << 20
 _LONGEST_POLL = 3600
 
 # Yields the time until which to wait for the socket, and is told whether that became ready.
@@ -47,7 +45,6 @@ class _Connection:
         self._closing = create_mutex()
         self._tls: Tls | None = None
         self._unsent = bytearray()
-        self._read_bytes = _READ_BYTES
         self._steps: _Steps | None = None
         self.resume_at = math.inf
 
@@ -210,11 +207,9 @@ class _Connection:
         """Returns None if nothing has arrived."""
         assert self._socket
         try:
-            data = self._socket.recv(self._read_bytes)
+            return self._socket.recv(_READ_BYTES)
         except BlockingIOError:
             return None
-        self._read_bytes = _READ_BYTES if len(data) < _READ_BYTES else _LARGE_READ_BYTES
-        return data
 
     def _receive_response(self, exchange: Exchange) -> None:
         data = self._receive()
