@@ -48,6 +48,11 @@ public final class MemberJournal {
     private static final long EXPIRY_MILLIS = 15_000;
     /** A poll stops adding digests to its notices once it has hashed this many bytes of records. */
     private static final int MAX_DIGESTED_BYTES = 1 << 20;
+    /**
+     * A sweep's page ends once it has this many bytes of records. Receipts can make those far larger than their values, and
+     * the caller cannot parse a page of 15 MB.
+     */
+    private static final int MAX_SWEPT_BYTES = 4 << 20;
     /** The maximum number of replayed keys. A follower that has missed more gets all keys. */
     private static final int MAX_REPLAYED = 10_000;
     /** A time before every expiry. Notices use it, so that the caller's clock decides what has expired. */
@@ -176,11 +181,18 @@ public final class MemberJournal {
 
     private Swept swept(ListedPage page, Sweep sweep) {
         List<Notice> notices = new ArrayList<>(page.keys().size());
+        String upTo = page.upTo();
+        long bytes = 0;
         for (ListedKey listed : page.keys()) {
             StoredRecord held = sweep.detail() == Detail.FINGERPRINTS ? null : findSmall(listed.key());
             notices.add(notice(listed.key(), sweep.nowMillis(), held, sweep.detail() == Detail.RECORDS));
+            bytes += held == null ? 0 : held.length();
+            if (bytes >= MAX_SWEPT_BYTES) {
+                upTo = listed.key();
+                break;
+            }
         }
-        return new Swept(notices, current.journal().position(), page.upTo());
+        return new Swept(notices, current.journal().position(), upTo);
     }
 
     /** The key's record; null if it has none, or one that is too large to hash for a notice. */
