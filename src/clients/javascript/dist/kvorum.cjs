@@ -4827,7 +4827,10 @@ var Mirror = class _Mirror {
   }
   async #finishLoading() {
     this.#isLoaded = true;
-    if (this.#isOpen) for (const key of this.#entries.keys()) await this.#notifyChange(key);
+    for (const key of this.#entries.keys()) {
+      if (!this.#isOpen || this.#subscription.signal.aborted) return;
+      await this.#notifyChange(key);
+    }
   }
   /**
    * @param {string} key

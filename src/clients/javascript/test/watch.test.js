@@ -233,6 +233,21 @@ test('an optional mirror shows no key until it has all', async (t) => {
   assert.deepEqual([mirror.size, mirror.get('a'), changed], [0, undefined, []]);
 });
 
+test('closing an optional mirror ends the reports of its first keys', async (t) => {
+  const node = await mock(t);
+  node.stream = 502;
+  /** @type {string[]} */
+  const changed = [];
+  const onChange = (/** @type {string} */ key) => {
+    changed.push(key);
+    mirror.close();
+  };
+  const mirror = await connect(t, [node]).mirror('', { optional: true, timeout: 20, onChange });
+  node.stream = [event('resync', {}, '1'), put('a', 1), put('b', 1), event('synced', {}, '2')];
+  await until(() => mirror.status().hasEnded);
+  assert.deepEqual(changed, ['a']);
+});
+
 test('an optional mirror still fails if it is refused', async (t) => {
   const node = await mock(t);
   node.stream = [event('error', problem(403, 'forbidden'))];

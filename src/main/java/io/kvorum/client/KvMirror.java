@@ -68,7 +68,10 @@ public final class KvMirror implements AutoCloseable {
     /** Whether the last event was anything but the report of an outage. A load that makes progress is awaited, however long it takes. */
     private volatile boolean receiving;
 
-    /** Whether a node has sent keys or reported progress since an optional mirror's timeout last began. */
+    /**
+     * Whether a node has sent new keys or reported progress since an optional mirror's timeout last began. A load that starts
+     * over repeats its keys, and may never finish.
+     */
     private final AtomicBoolean hasProgressed = new AtomicBoolean();
 
     /**
@@ -231,7 +234,6 @@ public final class KvMirror implements AutoCloseable {
         }
         receiving = event.type() != WatchEvent.Type.STALE;
         if (receiving) {
-            hasProgressed.set(true);
             unreadable = null;
         }
         switch (event.type()) {
@@ -292,6 +294,8 @@ public final class KvMirror implements AutoCloseable {
         }
         if (firstLoad == null) {
             tell(changeListeners, new MirrorChange(key, before, after));
+        } else if (before == null) {
+            hasProgressed.set(true);
         }
     }
 
@@ -345,7 +349,9 @@ public final class KvMirror implements AutoCloseable {
         entries.putAll(loaded);
         // An optional mirror may have started without them.
         if (ready().succeeded()) {
-            loaded.forEach((key, entry) -> tell(changeListeners, new MirrorChange(key, null, entry)));
+            loaded.values().stream()
+                    .takeWhile(entry -> !closed)
+                    .forEach(entry -> tell(changeListeners, new MirrorChange(entry.key(), null, entry)));
         }
     }
 

@@ -302,6 +302,21 @@ class KvMirrorTest {
     }
 
     @Test
+    void an_optional_mirror_stops_waiting_for_a_load_that_keeps_starting_over() {
+        hear("resync", "put a 1", "stale");
+        assertThat(mirror.timedOut()).isFalse();
+        hear("resync", "put a 2", "stale");
+        assertThat(mirror.timedOut()).isTrue();
+    }
+
+    @Test
+    void closing_an_optional_mirror_ends_the_reports_of_its_first_keys() {
+        mirror.onChange(change -> mirror.close()).timedOut();
+        hear("resync", "put a 1", "put b 1", "synced");
+        assertThat(changes).containsExactly("a:>1");
+    }
+
+    @Test
     void an_optional_mirror_whose_load_broke_shows_no_key_until_it_has_all() {
         hear("resync", "put a 1", "put gone 1", "stale");
         mirror.timedOut();
