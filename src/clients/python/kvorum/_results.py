@@ -6,6 +6,7 @@ which then follows the line as it is, with an end marker.
 
 import json
 from collections.abc import Iterable, Iterator
+from io import BytesIO
 from typing import NamedTuple
 
 from ._errors import MALFORMED, Json
@@ -39,10 +40,13 @@ class ResultReader:
         # The line whose value is arriving, and how much of that and its marker is unconsumed.
         self._line: Line | None = None
         self._value_bytes = 0
+        # It hands its content over without a copy. A second large buffer costs many page faults.
+        self._value = BytesIO()
 
     @property
     def is_last_too_large(self) -> bool:
-        return self._position >= self._count and len(self._body) > self._max_bytes
+        is_too_large = self.dropped == self._position or len(self._body) > self._max_bytes
+        return self._position >= self._count and is_too_large
 
     @property
     def is_in_value(self) -> bool:
@@ -57,6 +61,8 @@ class ResultReader:
             self._position += 1
             if line:
                 yield line
+        if self._position == self._count and self._is_detached and self._read_line():
+            self._read_value()
 
     def read_last(self) -> Line:
         """To be called when the body is complete. Raises ValueError if it is truncated."""
@@ -89,7 +95,7 @@ class ResultReader:
 
     def _read_line(self) -> bool:
         """Returns whether the current line has been consumed."""
-        if self._value_bytes:
+        if self._line or self._value_bytes:
             return True
         end = self._body.find(b"\n", self._scanned_bytes)
         length = len(self._body) if end < 0 else end + 1
@@ -118,17 +124,19 @@ class ResultReader:
         """Returns whether the current line's value, if it has one, has been consumed."""
         if not self._value_bytes:
             return True
-        length = self._value_bytes - len(_END_MARKER)
+        arrived = min(len(self._body), self._value_bytes - len(_END_MARKER))
+        if self._line:
+            self._value.write(memoryview(self._body)[:arrived])
+        del self._body[:arrived]
+        self._value_bytes -= arrived
         if len(self._body) < self._value_bytes:
-            if not self._line:
-                self._value_bytes -= min(len(self._body), length)
-                del self._body[:length]
             return False
-        if not self._body.startswith(_END_MARKER, length):
+        if not self._body.startswith(_END_MARKER):
             raise ValueError("a value was changed")
         if self._line:
             document = self._line.document
-            document["value"] = read_detached(bytes(memoryview(self._body)[:length]), document)
+            document["value"] = read_detached(self._value.getvalue(), document)
+            self._value = BytesIO()
         del self._body[: self._value_bytes]
         self._value_bytes = 0
         return True
