@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { Operation } from 'kvorum';
 import { Deferred } from '../src/time.js';
-import { connect, mock, problem, stopClock, until } from './support.js';
+import { connect, mock, problem, stopBothClocks, stopClock, until } from './support.js';
 
 /** @import { TestContext } from 'node:test' */
 /** @import { Json } from './support.js' */
@@ -477,8 +477,7 @@ test('a rejected call is repeated once, and only with another token', async (t) 
 });
 
 test('a lock is renewed and released while all connections are busy', async (t) => {
-  stopClock(t);
-  t.mock.method(Date, 'now', () => 1_800_000_000_000);
+  stopBothClocks(t);
   const node = await mock(t, ([{ key }]) => (key === 'busy' ? 'hang' : 'ok'));
   const kv = connect(t, [node], { connections: 1, waitQueue: 0 });
   const lock = await kv.lock('report', { lease: 1000 });

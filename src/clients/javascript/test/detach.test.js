@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { createHash, randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { connect, LONG, mock, problem, stopClock } from './support.js';
+import { connect, LONG, mock, problem, stopBothClocks } from './support.js';
 
 /** @import { Json, Step } from './support.js' */
 
@@ -52,7 +52,7 @@ test('a lock is attached once, and its former holder has no say', async (t) => {
 });
 
 test('the stored value is that of the other languages, and covers atLeast', async (t) => {
-  stopClock(t);
+  stopBothClocks(t);
   const { stored, node, kv } = await store(t, DETACHED);
   const lock = await kv.attachLock('seat', SHARED.secret, { holder: 'Ada', atLeast: LONG });
   const id = createHash('sha256').update(await lock?.detach(1) ?? '').digest('hex');

@@ -8,7 +8,7 @@ import { parse, stringify } from '../src/json.js';
 import { Operation as InternalOperation } from '../src/operations.js';
 import { wait } from '../src/time.js';
 import { packed, RetryableWrite, WriteIds } from '../src/writes.js';
-import { connect, mock, problem, stopClock, until } from './support.js';
+import { connect, mock, problem, stopBothClocks, stopClock, until } from './support.js';
 
 /** @import { Json, MockNode, Step } from './support.js' */
 
@@ -31,16 +31,6 @@ function connectAsBrowser(t, nodes, settings) {
   } finally {
     Object.assign(globalThis, { process });
   }
-}
-
-/**
- * A lease is renewed early if only the wall clock runs. The result moves the monotonic clock on.
- * @param {import('node:test').TestContext} t
- */
-function stopBothClocks(t) {
-  const wall = Date.now();
-  t.mock.method(Date, 'now', () => wall);
-  return stopClock(t);
 }
 
 for (const loss of ['drop', 'cut', 502, 200, problem(504, 'outcome_unknown')]) {

@@ -12,7 +12,7 @@ import { Endpoint } from '../src/endpoints.js';
 import { AcquisitionPlan } from '../src/plan.js';
 import { Deferred } from '../src/time.js';
 import { fetchTransport } from '../src/transport.js';
-import { connect, LONG, mock, problem, stopClock, until } from './support.js';
+import { connect, LONG, mock, problem, stopBothClocks, until } from './support.js';
 
 /** @import { Step } from './support.js' */
 
@@ -45,7 +45,7 @@ for (const [name, { only = ['javascript'], options, rows }] of Object.entries(TA
 }
 
 test('a free lock takes one write, unless an unowned lock would be costly', async (t) => {
-  stopClock(t);
+  stopBothClocks(t);
   const node = await mock(t, ([{ op }]) => (op === 'get' ? MISSING : 'ok'));
   const kv = connect(t, [node]);
   await kv.lock('a');
@@ -57,7 +57,7 @@ test('a free lock takes one write, unless an unowned lock would be costly', asyn
 });
 
 test('a wrong token costs a lock one failed login', async (t) => {
-  stopClock(t);
+  stopBothClocks(t);
   const node = await mock(t, problem(401, 'unauthenticated'));
   await assert.rejects(connect(t, [node]).lock('report'), { code: 'unauthenticated' });
   assert.equal(operations(node), 'put');
@@ -73,7 +73,7 @@ test('a first write that met an outage is undone afterwards', async (t) => {
 });
 
 test('a waiter keeps its place, reserves, and counts its lease and token from the confirmation', async (t) => {
-  const pass = stopClock(t);
+  const pass = stopBothClocks(t);
   const node = await mock(t, () => pass(50) ?? QUEUED, () => pass(50) ?? QUEUED,
     () => pass(1900) ?? { etag: 'reserved', timestamp: '1.00000' }, { etag: 'confirmed', timestamp: '2.00000' });
   const lock = await connect(t, [node]).lock('report', { maxWait: LONG, lease: 1000 });
@@ -85,7 +85,7 @@ test('a waiter keeps its place, reserves, and counts its lease and token from th
 });
 
 test('a short wait queues too, names the holder, and leaves its place to the next', async (t) => {
-  const pass = stopClock(t);
+  const pass = stopBothClocks(t);
   const node = await mock(t, HELD, () => pass(200) ?? QUEUED, HELD, HELD, 'ok');
   const kv = connect(t, [node]);
   await assert.rejects(kv.lock('report', { maxWait: 200 }), /held by Ada/);
@@ -95,7 +95,7 @@ test('a short wait queues too, names the holder, and leaves its place to the nex
 });
 
 test('no wait fails while the lock is free, even behind a caller that is queued', async (t) => {
-  stopClock(t);
+  stopBothClocks(t);
   const node = await mock(t, 'hang', MISSING, 'ok', QUEUED);
   const kv = connect(t, [node], { connections: 1 });
   kv.lock('report').catch(() => {});
@@ -106,7 +106,7 @@ test('no wait fails while the lock is free, even behind a caller that is queued'
 });
 
 test('a minimum hold, a client without ids and one behind fetch all queue', async (t) => {
-  stopClock(t);
+  stopBothClocks(t);
   for (const [settings, atLeast, wait] of /** @type {const} */ ([[{}, 600_000, 2000], [{ retryWrites: false }, 0, 2000], [{ fetch }, 0, 250]])) {
     const node = await mock(t, HELD, 'ok');
     assert(await connect(t, [node], settings).tryLock('report', { maxWait: LONG, atLeast }));
@@ -115,7 +115,7 @@ test('a minimum hold, a client without ids and one behind fetch all queue', asyn
 });
 
 test('where a request may be resent, only a reservation waits, and it has no id', async (t) => {
-  stopClock(t);
+  stopBothClocks(t);
   const node = await mock(t, TURNED_AWAY, 'ok');
   await new PortableKvorum(node.url, { timeout: LONG }, { ...fetchTransport(), mayResend: true }).withLock('report', () => {});
   assert.deepEqual([node.items.map(({ id }) => Boolean(id)), node.waits], [[true, false, true, true], [[250, 0]]]);
@@ -123,7 +123,7 @@ test('where a request may be resent, only a reservation waits, and it has no id'
 
 for (const [settings, connections] of /** @type {const} */ ([[{}, 64], [{ fetch }, 2]])) {
   test(`of a burst of locks, ${connections} wait at a node, and the others share requests`, async (t) => {
-    stopClock(t);
+    stopBothClocks(t);
     const node = await mock(t);
     const kv = connect(t, [node], settings);
     await kv.put('warm', 1);
@@ -136,7 +136,7 @@ for (const [settings, connections] of /** @type {const} */ ([[{}, 64], [{ fetch 
 }
 
 test('a standby for many locks waits briefly for each, so that all get a connection', async (t) => {
-  stopClock(t);
+  stopBothClocks(t);
   const node = await mock(t, ([{ op }]) => (op === 'get' ? HELD : QUEUED));
   const [kv, names] = [connect(t, [node]), Array.from({ length: 65 }, (_, index) => `job${index}`)];
   for (const name of names) kv.lock(name).catch(() => {});
@@ -146,7 +146,7 @@ test('a standby for many locks waits briefly for each, so that all get a connect
 });
 
 test('a client that keeps a lock busy never pauses', async (t) => {
-  const pass = stopClock(t);
+  const pass = stopBothClocks(t);
   const node = await mock(t);
   const kv = connect(t, [node]);
   // No timer fires, so a pause would last until the signal aborts.
@@ -157,7 +157,7 @@ test('a client that keeps a lock busy never pauses', async (t) => {
 });
 
 test('a lock that is handed to a waiting task as its client closes is released', async (t) => {
-  stopClock(t);
+  stopBothClocks(t);
   const grant = new Deferred();
   const node = await mock(t, 'ok', 'ok', () => grant.promise.then(() => 'ok'), 'ok');
   const kv = connect(t, [node]);
@@ -173,7 +173,7 @@ test('a lock that is handed to a waiting task as its client closes is released',
 });
 
 test('a queued insert is not hedged while its node responds to probes', async (t) => {
-  const pass = stopClock(t);
+  const pass = stopBothClocks(t);
   const [one, two] = [await mock(t, QUEUED, () => pass(1500) ?? setTimeout(150, 'ok'), 'ok'), await mock(t)];
   await connect(t, [one, two]).lock('report');
   assert.deepEqual([one.items.length, two.items.length], [3, 0]);
@@ -193,7 +193,7 @@ test('a waiter leaves a frozen node with the same id, and then queues again', as
 
 for (const wasGranted of [false, true]) {
   test(`an aborted waiter hangs up, and ${wasGranted ? 'releases what it was granted' : 'makes sure of it'}`, async (t) => {
-    stopClock(t);
+    stopBothClocks(t);
     const node = await mock(t, 'hang', wasGranted ? 'ok' : QUEUED, 'ok');
     const [kv, controller] = [connect(t, [node]), new AbortController()];
     const lock = kv.lock('report', { signal: controller.signal });
@@ -208,7 +208,7 @@ for (const wasGranted of [false, true]) {
 }
 
 test('a queued insert that is given up does not count against its node', async (t) => {
-  stopClock(t);
+  stopBothClocks(t);
   const failures = t.mock.method(Endpoint.prototype, 'recordFailure');
   const calls = t.mock.method(Call.prototype, 'moveTo');
   const node = await mock(t, 'hang', MISSING, 'ok');
@@ -221,7 +221,7 @@ test('a queued insert that is given up does not count against its node', async (
 });
 
 test('a block whose lease has run out fails, but its own error comes first', async (t) => {
-  const pass = stopClock(t);
+  const pass = stopBothClocks(t);
   const node = await mock(t);
   const kv = connect(t, [node]);
   const isLoss = (/** @type {unknown} */ error) =>
@@ -246,7 +246,7 @@ for (const [what, found, isLost] of /** @type {[string, (own: object) => Step, b
   ['its own renewal', (own) => ({ value: { ...own, renewed: true }, etag: 'renewed' }), false],
 ])) {
   test(`a refused release that finds ${what} is ${isLost ? 'a' : 'no'} loss`, async (t) => {
-    stopClock(t);
+    stopBothClocks(t);
     t.mock.method(console, 'warn', () => {});
     const node = await mock(t, 'ok', TURNED_AWAY, () => found(node.items[0].value), 'ok');
     const result = connect(t, [node]).withLock('report', () => 'done');
@@ -255,7 +255,7 @@ for (const [what, found, isLost] of /** @type {[string, (own: object) => Step, b
 }
 
 test('a release of unknown outcome is no loss, and is retried until the key would have expired', async (t) => {
-  const pass = stopClock(t);
+  const pass = stopBothClocks(t);
   const [warnings, retries] = [t.mock.method(console, 'warn', () => {}), t.mock.method(Cluster.prototype, 'schedule', () => {})];
   const node = await mock(t, MISSING, 'ok', 'drop');
   await connect(t, [node], { retryWrites: false }).withLock('report', () => {}, { lease: 1_800_000 });

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { describe, test } from 'node:test';
 import { Deferred } from '../src/time.js';
-import { connect, fillQuota, LONG, mock, newKey, problem, program, setting, stopClock, until } from './support.js';
+import { connect, fillQuota, LONG, mock, newKey, problem, program, setting, stopBothClocks, until } from './support.js';
 
 const [MISSING, FAILED, FULL] = [problem(404, 'not_found'), problem(412, 'precondition_failed'), problem(507, 'disk_full')];
 const WRITTEN = { etag: 'e', timestamp: '1.0' };
@@ -72,7 +72,7 @@ test('the first and later callers get the same result', async (t) => {
 });
 
 test('entries have the form that all clients share', async (t) => {
-  stopClock(t);
+  stopBothClocks(t);
   const node = await mock(t, WRITTEN);
   await connect(t, [node]).once('k', () => Buffer.of(1), { fingerprint: 'abc', holder: 'me' });
   const [pending, done] = node.items;
@@ -180,7 +180,7 @@ describe('after the lease', { concurrency: true }, () => {
 });
 
 test('a running function keeps its key through an abort, a lapse of its lease and close()', async (t) => {
-  const [advance, abort] = [stopClock(t), new AbortController()];
+  const [advance, abort] = [stopBothClocks(t), new AbortController()];
   const node = await mock(t, WRITTEN);
   const kv = connect(t, [node]);
   const { result, finish } = await begin(kv, 'k', { lease: 1000, margin: LONG, signal: abort.signal });
@@ -197,7 +197,7 @@ test('a running function keeps its key through an abort, a lapse of its lease an
 });
 
 test('an entry that is written after an abort is deleted', async (t) => {
-  stopClock(t);
+  stopBothClocks(t);
   const abort = new AbortController();
   const node = await mock(t, () => abort.abort(), 'ok');
   const kv = connect(t, [node]);
@@ -207,7 +207,7 @@ test('an entry that is written after an abort is deleted', async (t) => {
 });
 
 test('writes of unknown outcome are recognized by a read', async (t) => {
-  stopClock(t);
+  stopBothClocks(t);
   const node = await mock(t);
   const lastWrite = () => ({ value: node.items.at(-2)?.value, etag: 'e' });
   node.script = [MISSING, 'drop', lastWrite, 'ok', 'drop', lastWrite];
@@ -216,7 +216,7 @@ test('writes of unknown outcome are recognized by a read', async (t) => {
 });
 
 test("a renewal does not take the runner's own result for its lease", async (t) => {
-  stopClock(t);
+  stopBothClocks(t);
   const node = await mock(t);
   const done = () => ({ value: { ...node.items[0].value, once: 'done', renewed: true, result: 7 }, etag: 'done' });
   node.script = ['ok', ([{ op }]) => (op === 'get' ? done() : FAILED)];
@@ -231,14 +231,14 @@ test("a renewal does not take the runner's own result for its lease", async (t) 
 
 test('an outage beyond lease and margin leaves the result with the runner', async (t) => {
   t.mock.method(console, 'warn', () => {});
-  const advance = stopClock(t);
+  const advance = stopBothClocks(t);
   const node = await mock(t, 'ok', () => advance(16_000) ?? FULL);
   await assert.rejects(connect(t, [node]).once('k', () => 7), { code: 'result_not_stored', result: 7, message: /disk_full/ });
   assert(node.items.length > 3 && node.items.every(({ op }) => op !== 'delete'));
 });
 
 test('a first call writes first wherever a lock does', async (t) => {
-  stopClock(t);
+  stopBothClocks(t);
   for (const [settings, options, first] of /** @type {const} */ ([
     [{}, {}, ''], [{}, { maxWait: 0 }, 'get,'], [{}, { lease: 60_000 }, 'get,'], [{ retryWrites: false }, {}, 'get,'],
   ])) {
@@ -250,7 +250,7 @@ test('a first call writes first wherever a lock does', async (t) => {
 });
 
 test('of a burst of duplicates only the first writes', async (t) => {
-  stopClock(t);
+  stopBothClocks(t);
   const { node, operations } = await oneKey(t);
   const kv = connect(t, [node]);
   assert.deepEqual(await Promise.all([1, 2, 3].map((result) => kv.once('k', () => result))), [1, 1, 1]);
@@ -258,7 +258,7 @@ test('of a burst of duplicates only the first writes', async (t) => {
 });
 
 test('where writes are refused, a replay works and a new call fails at once', async (t) => {
-  stopClock(t);
+  stopBothClocks(t);
   for (const refusal of [problem(507, 'quota_exceeded'), problem(403, 'forbidden')]) {
     const key = await oneKey(t);
     const kv = connect(t, [key.node]);
@@ -271,7 +271,7 @@ test('where writes are refused, a replay works and a new call fails at once', as
 });
 
 test('on a full cluster, a replay works and a new call waits for room', async (t) => {
-  stopClock(t);
+  stopBothClocks(t);
   for (const full of [FULL, problem(507, 'memory_full')]) {
     const key = await oneKey(t);
     const kv = connect(t, [key.node]);
@@ -283,7 +283,7 @@ test('on a full cluster, a replay works and a new call waits for room', async (t
 });
 
 test('storing goes on after the caller has left, and only a refusal leaves the marker', async (t) => {
-  const advance = stopClock(t);
+  const advance = stopBothClocks(t);
   t.mock.method(console, 'warn', () => {});
   for (const [result, stored] of [[7, 7], [new Map(), undefined]]) {
     const key = await oneKey(t);
@@ -298,7 +298,7 @@ test('storing goes on after the caller has left, and only a refusal leaves the m
 });
 
 test('a result for which memory stays full leaves the marker', async (t) => {
-  const advance = stopClock(t);
+  const advance = stopBothClocks(t);
   const key = await oneKey(t);
   const kv = connect(t, [key.node]);
   key.refuse = ({ value }) => value?.result && (advance(600) ?? problem(507, 'memory_full'));
@@ -307,7 +307,7 @@ test('a result for which memory stays full leaves the marker', async (t) => {
 });
 
 test('storing in the background ends with the ttl, and with the client', async (t) => {
-  const advance = stopClock(t);
+  const advance = stopBothClocks(t);
   const warn = t.mock.method(console, 'warn', () => {});
   for (const closes of [false, true]) {
     const key = await oneKey(t);
@@ -354,7 +354,7 @@ for (const [outage, step] of Object.entries({ refuses: problem(503, 'unavailable
 }
 
 test('a runner retakes a key that has expired, and its client runs no duplicate meanwhile', async (t) => {
-  const advance = stopClock(t);
+  const advance = stopBothClocks(t);
   const key = await oneKey(t);
   const kv = connect(t, [key.node]);
   const { result, finish } = await begin(kv, 'k', { lease: 1000 });
@@ -370,7 +370,7 @@ test('a runner retakes a key that has expired, and its client runs no duplicate 
 });
 
 test('a key that is deleted within the lease is not retaken', async (t) => {
-  stopClock(t);
+  stopBothClocks(t);
   const key = await oneKey(t);
   const kv = connect(t, [key.node]);
   const { result, finish } = await begin(kv, 'k', { lease: 1000 });

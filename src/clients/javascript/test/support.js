@@ -75,6 +75,16 @@ export function stopClock(t) {
   return (/** @type {number} */ millis) => void (time += millis);
 }
 
+/**
+ * A lease is renewed early if only the wall clock runs. The result moves the monotonic clock on.
+ * @param {TestContext} t
+ */
+export function stopBothClocks(t) {
+  const wall = Date.now();
+  t.mock.method(Date, 'now', () => wall);
+  return stopClock(t);
+}
+
 /** @param {TestContext} t @param {Step[]} script */
 export async function mock(t, ...script) {
   const node = new MockNode(script.length ? script : ['ok']);
