@@ -33,7 +33,7 @@ public final class LocalConsumer implements Bus.Registration {
      * Registers the handler on the caller's event loop. It takes effect at once, also in a clustered Vert.x.
      *
      * @param refuse gets the messages that arrive after {@link #unregister}, and must reply at once
-     * @param servesLate whether the handler gets such a message instead, unless Vert.x has discarded it
+     * @param servesLate whether the handler gets such a message instead
      */
     public LocalConsumer(
             Vertx vertx,
@@ -71,11 +71,18 @@ public final class LocalConsumer implements Bus.Registration {
         }
     }
 
+    private void handleDiscarded(Message<Object> message) {
+        if (servesLate.getAsBoolean()) {
+            VertxConsumers.keepAnswerable(message, context, this::handle);
+        } else {
+            onLoop(message, late -> refuse.accept(late, notReady()));
+        }
+    }
+
     @Override
     public void unregister() {
         isRegistered = false;
-        // Vert.x fails a discarded request as timed out unless it is answered at once, so it can only be refused.
-        VertxConsumers.onDiscard(consumer, message -> onLoop(message, late -> refuse.accept(late, notReady())));
+        VertxConsumers.onDiscard(consumer, this::handleDiscarded);
         // Vert.x removes the handler at once. The future only tells when the cluster manager has taken note.
         consumer.unregister();
     }

@@ -1,9 +1,11 @@
 package io.kvorum.runtime;
 
+import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.impl.MessageConsumerImpl;
+import io.vertx.core.eventbus.impl.MessageImpl;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,5 +28,21 @@ public final class VertxConsumers {
             // The module path hides this class, and a node must be able to stop there too.
             LOG.debug("Vert.x will drop the messages that are in transit to {}", consumer.address(), e);
         }
+    }
+
+    /**
+     * Hands on a message of {@link #onDiscard} so that it can be answered at any time. As soon as the discard handler returns, Vert.x
+     * fails the request as timed out if it has a reply address. So the address is hidden until the next task.
+     *
+     * @param context that of the consumer, on which the caller runs
+     */
+    public static <T> void keepAnswerable(Message<T> discarded, Context context, Handler<Message<T>> handler) {
+        MessageImpl<?, ?> internal = (MessageImpl<?, ?>) discarded;
+        String replyAddress = internal.replyAddress();
+        internal.setReplyAddress(null);
+        context.runOnContext(later -> {
+            internal.setReplyAddress(replyAddress);
+            handler.handle(discarded);
+        });
     }
 }

@@ -8,13 +8,15 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.Message;
 import io.vertx.junit5.VertxExtension;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @ExtendWith(VertxExtension.class)
 class LocalConsumerTest {
-    @Test
-    void a_request_that_vertx_discards_is_refused_even_beside_a_relay(Vertx vertx) {
+    @ParameterizedTest
+    @CsvSource({"true, relayed", "false, not_ready"})
+    void a_request_in_transit_at_the_unregistration_is_answered(boolean servesLate, String expected, Vertx vertx) {
         Context context = vertx.getOrCreateContext();
         Promise<Message<Object>> reply = Promise.promise();
 
@@ -24,11 +26,11 @@ class LocalConsumerTest {
                     "node",
                     message -> context.runOnContext(later -> message.reply("relayed")),
                     (message, refusal) -> message.reply(refusal.code().code()),
-                    () -> true);
+                    () -> servesLate);
             vertx.eventBus().request("node", "add").onComplete(reply);
             consumer.unregister();
         });
 
-        assertThat(await(reply.future()).body()).isEqualTo("not_ready");
+        assertThat(await(reply.future()).body()).isEqualTo(expected);
     }
 }
