@@ -164,7 +164,9 @@ class Write:
         if not repeats:
             fields += ',"first":true'
         if self._is_plain:
-            wanted = max(self._min_window, window * 2 ** min(repeats, 2))
+            # The next attempt has to wait for this window to close, so doubling leaves it time.
+            doubled = min(window * 2 ** min(repeats, 2), time_left / 2)
+            wanted = max(self._min_window, window, doubled)
             # A window beyond the call's deadline would only delay later writes.
             length = max(_SHORTEST_WINDOW, min(wanted, time_left))
             end_millis = (start >> _COUNTER_BITS) + int(length * 1000)

@@ -105,6 +105,18 @@ def test_a_window_ends_at_the_deadline_but_is_never_empty(time_left: float, mill
     assert (closes >> 16) - (opens >> 16) == millis
 
 
+@pytest.mark.parametrize(("seconds", "millis"), [(0.25, 500), (2, 2250), (3, 3000)])
+def test_doubling_the_window_of_a_repeat_leaves_time_for_another_attempt(
+    seconds: float, millis: int
+) -> None:
+    ids = WriteIds()
+    ids.hear(1_800_000_000_000, float("inf"))
+    write = Write(ids, "k", plain=True, retry=True)
+    begin(write, "first", 0.2, 5)
+    opens, closes = window(begin(write, "repeat", seconds, 4.5))
+    assert (closes >> 16) - (opens >> 16) == millis
+
+
 def test_a_large_put_on_a_dead_connection_is_hedged_within_the_default_timeout(mock: Mock) -> None:
     node = mock()
     node.script = [node.hang, "ok"]

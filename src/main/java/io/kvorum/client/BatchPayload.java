@@ -251,14 +251,14 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
     }
 
     @Override
-    public RequestOptions beginAttempt(long windowMillis) {
+    public RequestOptions beginAttempt(long windowMillis, long remainingMillis) {
         if (body == null && wantsIds()) {
             keepKeysInOrder();
         }
         endUnrepeated();
         body = Buffer.buffer();
         for (Item item : pending) {
-            body.appendBytes(item.request.json(item.state.beginAttempt(windowMillis)))
+            body.appendBytes(item.request.json(item.state.beginAttempt(windowMillis, remainingMillis)))
                     .appendByte((byte) '\n');
         }
         return RequestOptions.NONE;

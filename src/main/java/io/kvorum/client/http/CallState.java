@@ -80,9 +80,9 @@ public final class CallState {
         return retryable == null ? 0 : retryable.delayMillis();
     }
 
-    public RequestOptions beginAttempt(long windowMillis) {
+    public RequestOptions beginAttempt(long windowMillis, long remainingMillis) {
         sent = write;
-        return retryable == null ? RequestOptions.NONE : retryable.nextAttempt(windowMillis);
+        return retryable == null ? RequestOptions.NONE : retryable.nextAttempt(windowMillis, remainingMillis);
     }
 
     public void succeeded(Object result) {

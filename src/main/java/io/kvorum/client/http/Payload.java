@@ -71,7 +71,7 @@ public interface Payload<T> {
     HttpCall<?> head();
 
     /** Begins an attempt that is being sent right now, and returns the request fields that identify it. */
-    RequestOptions beginAttempt(long windowMillis);
+    RequestOptions beginAttempt(long windowMillis, long remainingMillis);
 
     /** Returns the body of the attempt that has just begun, or null if it has none. */
     Buffer body();

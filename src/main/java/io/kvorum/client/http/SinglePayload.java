@@ -104,8 +104,8 @@ public final class SinglePayload<T> implements Payload<T> {
     }
 
     @Override
-    public RequestOptions beginAttempt(long windowMillis) {
-        return state.beginAttempt(windowMillis);
+    public RequestOptions beginAttempt(long windowMillis, long remainingMillis) {
+        return state.beginAttempt(windowMillis, remainingMillis);
     }
 
     @Override

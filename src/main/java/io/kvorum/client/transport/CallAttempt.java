@@ -167,7 +167,8 @@ final class CallAttempt implements Outbox.Call {
         // deadline, even though that leaves no time for a retry.
         long remaining = pending.remainingMillis();
         windowEndsAtDeadline = window + allowance >= remaining;
-        RequestOptions fields = call.payload.beginAttempt(Math.max(window, Math.min(window + allowance, remaining)));
+        RequestOptions fields =
+                call.payload.beginAttempt(Math.max(window, Math.min(window + allowance, remaining)), remaining);
         lacksId = !call.payload.canRepeat();
         return fields;
     }

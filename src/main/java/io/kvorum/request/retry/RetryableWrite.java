@@ -117,12 +117,18 @@ public final class RetryableWrite {
         return until.packed() == 0 ? 0 : Math.max(0, until.millis() - ids.nowMillis());
     }
 
+    /** Like {@link #nextAttempt(long, long)}, for a sender whose windows are far shorter than its timeout. */
+    public RequestOptions nextAttempt(long patienceMillis) {
+        return nextAttempt(patienceMillis, Long.MAX_VALUE);
+    }
+
     /**
      * The fields of the next attempt, which is about to be sent. They are empty if the write has to go without an id.
      *
      * @param patienceMillis how long a healthy node may take to get to the write
+     * @param remainingMillis the time until the call's deadline
      */
-    public RequestOptions nextAttempt(long patienceMillis) {
+    public RequestOptions nextAttempt(long patienceMillis, long remainingMillis) {
         Invariant.check(canRepeat(), "a write id for the retry", () -> "null (key \"" + key + "\")");
         stopWaiting();
         awaited = true;
@@ -135,13 +141,15 @@ public final class RetryableWrite {
                 id = refusedIds >= MAX_REFUSED_IDS || !ids.knowsTime() ? null : ids.newId();
                 calls.setBirth(call, id == null ? null : id.birth());
             }
-            return id == null ? RequestOptions.NONE : fields(patienceMillis);
+            return id == null ? RequestOptions.NONE : fields(patienceMillis, remainingMillis);
         }
     }
 
-    private RequestOptions fields(long patienceMillis) {
+    private RequestOptions fields(long patienceMillis, long remainingMillis) {
         HybridTimestamp from = doubtful == 0 || !plain ? id.birth() : ids.tick().max(notBefore);
-        long length = Math.max(minWindowMillis, patienceMillis << Math.min(doubtful, MAX_DOUBLINGS));
+        // The next attempt has to wait for this window to close, so doubling leaves it half of the time.
+        long doubled = Math.min(patienceMillis << Math.min(doubtful, MAX_DOUBLINGS), remainingMillis / 2);
+        long length = Math.max(Math.max(minWindowMillis, patienceMillis), doubled);
         HybridTimestamp to = HybridTimestamp.ofMillis(from.millis() + length);
         window = plain ? new Window(from, to) : null;
         return RequestOptions.NONE

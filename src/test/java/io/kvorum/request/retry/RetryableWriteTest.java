@@ -48,6 +48,18 @@ class RetryableWriteTest {
         assertThat(repeat.window().from()).isGreaterThanOrEqualTo(first.window().to());
     }
 
+    @ParameterizedTest
+    @CsvSource({"200, 400", "2000, 2300", "3000, 3000"})
+    void doubling_the_window_of_a_repeat_leaves_time_for_another_attempt(long patienceMillis, long expectedMillis) {
+        RetryableWrite put = ids.begin("k", PUT);
+        send(put);
+        nanos += 400 * MILLI;
+
+        put.nextAttempt(patienceMillis, 4_600);
+
+        assertThat(put.delayMillis()).isEqualTo(expectedMillis);
+    }
+
     @Test
     void only_the_latest_attempt_ends_a_plain_write() {
         assertThat(ids.begin("k", PUT).acceptsEarlierSuccess()).isFalse();
