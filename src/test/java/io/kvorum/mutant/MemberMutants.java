@@ -45,7 +45,8 @@ final class MemberMutants {
                             "the member must come within two writes to the disk"),
             Mutant.of("older-member-counts", "The answers of a member count that speaks less than the cluster uses.")
                     .in("peer/PeerHttp.java", "!own.isTooLittle(peerLevels)", "true")
-                    .caughtByTest(FOUNDING, START_TOGETHER),
+                    .caughtByTest(
+                            "peer.PeersTest", "a member that missed the founding is first refused for its cluster id"),
             Mutant.of("older-change-of-members-wins", "Of two entries for one node a merge keeps the older.")
                     .in(
                             "cluster/MemberEntry.java",
@@ -57,7 +58,7 @@ final class MemberMutants {
                             "cluster/MemberEntry.java",
                             "PRECEDENCE.compare(this, other) >= 0",
                             "(status == other.status ? PRECEDENCE.compare(this, other) >= 0 : isMember())")
-                    .caughtBySeed(1, Promise.CHANGES_OF_MEMBERS_STAY),
+                    .caughtBySeed(9, Promise.CHANGES_OF_MEMBERS_STAY),
             Mutant.of("gate-open-before-the-ranges", "A node answers reads of ranges that it has not received.")
                     .in(TRANSFER, "            readGate.close(held, settledEpoch);\n", "")
                     .caughtByTest(

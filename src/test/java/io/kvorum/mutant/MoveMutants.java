@@ -219,8 +219,8 @@ final class MoveMutants {
                     .in(PLANNER, "|| reports.hasNewMark()", "")
                     .in(PLANNER, "reported.copy() == Readiness.Copy.LOST", "false")
                     .caughtByTest(
-                            MEMBERS + "nothing_is_lost_when_a_replica_of_the_next_layout_loses_its_disk",
-                            "the disk must be lost during the move"),
+                            "replication.moves.MovePlannerTest#a_move_that_cannot_end_is_called_off",
+                            "the newcomer's new mark also outdates the voter list, which calls the move off first"),
             Mutant.of("outage-calls-no-move-off", "A move goes on although its next layout has no quorum.")
                     .in(MOVES, "&& outages.failsRequests()", "&& false")
                     .caughtByTest(

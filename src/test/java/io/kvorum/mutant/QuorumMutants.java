@@ -34,9 +34,7 @@ final class QuorumMutants {
                     .caughtByTest("replication.ListCoordinationTest", LISTS_NOTHING),
             Mutant.of("stale-key-proves-a-prefix", "A prefix is listed for a key that only some of its replicas hold.")
                     .in("replication/ListCandidate.java", "} else if (key.isAlike()) {", "} else {")
-                    .caughtByTest(
-                            "sim.ListSimulationTest#prefix_whose_keys_only_a_stale_replica_holds_is_left_out",
-                            LISTS_NOTHING),
+                    .caughtByTest("replication.DirectoryCoordinationTest", LISTS_NOTHING),
             Mutant.of(
                             "prefix-judged-by-first-keys",
                             "A prefix is left out when the first key of each member below it is deleted.")
@@ -52,7 +50,7 @@ final class QuorumMutants {
                             LISTS_NOTHING),
             Mutant.of("failed-replica-acks-a-write", "A replica that failed counts as one that has the write.")
                     .in(WRITE, "tally.failed(node);", "tally.acked(node);")
-                    .caughtBySeed(33, Promise.READS_SEE_ACKNOWLEDGED_WRITES),
+                    .caughtBySeed(43, Promise.COORDINATORS_LEARN),
             Mutant.of("answers-count-twice", "One replica's answer counts as those of two.")
                     .in("quorum/ReplicaResponses.java", "        succeeded++;", "        succeeded += 2;")
                     .caughtBySeed(2, Promise.READS_SEE_ACKNOWLEDGED_WRITES),
@@ -80,7 +78,7 @@ final class QuorumMutants {
                             "peer/PeerHttp.java",
                             "return new KvorumException(FailureCode.OUTCOME_UNKNOWN, where",
                             "return new KvorumException(FailureCode.UNAVAILABLE, where")
-                    .caughtBySeed(52, Promise.NO_WRITE_DONE_TWICE),
+                    .caughtBySeed(135, Promise.NO_REFUSED_WRITE_APPEARS),
             Mutant.of("read-deadline-ignored", "A read does not end at its deadline.")
                     .in(READ, "            timer = ports.scheduler().after(remaining, this::onTimeout);\n", "")
                     .caughtByTest(

@@ -16,7 +16,7 @@ final class StorageMutants {
     static final List<Mutant> ALL = List.of(
             Mutant.of("ack-before-fsync", "A batch counts as durable once it is written, without its fsync.")
                     .in(WRITER, "            syncBatches();\n            fsyncNanos", "            fsyncNanos")
-                    .caughtBySeed(1, Promise.STARTS_AGAIN),
+                    .caughtBySeed(17, Promise.STARTS_AGAIN),
             Mutant.of("batch-acked-after-its-first-record", "Only the first record of a batch waits for the fsync.")
                     .in(WAL, "                batch.await(waiter);", """
                             if (sequence > batch.firstSequence()) {
@@ -45,7 +45,7 @@ final class StorageMutants {
                             SNAPSHOT,
                             "            before = replace(before);\n            Durable.syncDirectory(disk);",
                             "            before = replace(before);")
-                    .caughtBySeed(7, Promise.STARTS_AGAIN),
+                    .caughtBySeed(24, Promise.STARTS_AGAIN),
             Mutant.of("snapshot-renamed-before-its-fsync", "A snapshot is put in place before its bytes are on disk.")
                     .in(
                             SNAPSHOT,
@@ -65,7 +65,7 @@ final class StorageMutants {
                             "no simulated power loss met a retried fsync of the log before seed 400"),
             Mutant.of("refused-overwrite-acknowledged", "A batch that the kernel refused half-way counts as on disk.")
                     .in(WRITER, "                refused.run();", "                completed();")
-                    .caughtBySeed(1, Promise.STARTS_AGAIN),
+                    .caughtBySeed(11, Promise.STARTS_AGAIN),
             Mutant.of(
                             "overwrite-not-synced",
                             "A batch that the kernel was handed counts as on disk when it is in the cache.")
@@ -190,7 +190,9 @@ final class StorageMutants {
                             RECOVERY,
                             "clean ? metadata.marker().counter() : 0,",
                             "clean ? metadata.marker().counter() : records.maxOwnCounter(),")
-                    .caughtBySeed(146, Promise.ONE_DOT_ONE_VALUE),
+                    .caughtByTest(
+                            "storage.recovery.RestartTest#a_kill_makes_another_actor_even_after_a_clean_start",
+                            "counters follow the clock, so it must also go back during the restart"),
             Mutant.of("full-disk-not-sampled-again", "A full disk counts as full until the next write is refused.")
                     .in("storage/space/SpaceGuard.java", "if (isFull) {", "if (false) {")
                     .caughtByTest("storage.engine.DiskTroubleTest", "no write must come before there is room"),

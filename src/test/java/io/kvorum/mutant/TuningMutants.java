@@ -16,7 +16,7 @@ final class TuningMutants {
                             "front-loop-does-not-wait-for-news",
                             "A front loop counts an answer before the home loop has learnt from it.")
                     .in("peer/FrontLinks.java", "hasNewClusterState(reply) || peers.isLearning()", "false")
-                    .caughtByTunedSeed(22, Promise.COORDINATORS_LEARN),
+                    .caughtByTunedSeed(16, Promise.COORDINATORS_LEARN),
             Mutant.of("full-memory-takes-new-keys", "A node whose memory is full takes keys that it does not hold yet.")
                     .in(
                             "storage/engine/RecordLimits.java",

@@ -6,13 +6,16 @@ import io.kvorum.bus.StorageMessages.Slice;
 import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.LayoutChange;
+import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Member;
+import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.PingCodec;
 import io.kvorum.protocol.TransferCodec;
 import io.kvorum.replication.members.IncarnationMonitor;
+import io.kvorum.replication.members.LevelMonitor;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.replication.transfer.TransferPage;
@@ -60,9 +63,14 @@ class PeersTest {
     /** The same for exchanges of member lists. */
     private List<Promise<Wire.Reply>> heldExchanges;
 
-    private record Answer(String node, Topology topology, Buffer body, int status) implements Wire.Reply {
+    private Levels ownLevels = NoOpLevelPorts.levelOne(SELF.id());
+    /** What the source's responses say besides its id and member list. */
+    private Map<String, String> otherHeaders = Map.of();
+
+    private record Answer(String node, Topology topology, Buffer body, int status, Map<String, String> otherHeaders)
+            implements Wire.Reply {
         Answer(String node, Topology topology, Buffer body) {
-            this(node, topology, body, 200);
+            this(node, topology, body, 200, Map.of());
         }
 
         @Override
@@ -71,7 +79,7 @@ class PeersTest {
                             InternalHeaders.NODE, node,
                             InternalHeaders.EPOCH, Long.toString(topology.epoch()),
                             InternalHeaders.TOPOLOGY, topology.digest())
-                    .get(name);
+                    .getOrDefault(name, otherHeaders.get(name));
         }
     }
 
@@ -99,7 +107,7 @@ class PeersTest {
         } else {
             body.appendBytes(theirs.toJson());
         }
-        return Future.succeededFuture(new Answer(answering, theirs, body));
+        return Future.succeededFuture(new Answer(answering, theirs, body, 200, otherHeaders));
     }
 
     private Future<TransferPage> transfer() {
@@ -127,7 +135,7 @@ class PeersTest {
                 settings,
                 membership,
                 watch,
-                NoOpLevelPorts.monitor(SELF.id(), own),
+                new LevelMonitor(own, ownLevels, new NoOpLevelPorts()),
                 clock,
                 Runnable::run,
                 entropy);
@@ -168,6 +176,20 @@ class PeersTest {
     void a_page_of_somebody_else_at_the_address_is_not_that_of_the_source() {
         answering = "node3";
         assertThat(transfer().cause()).hasMessageContaining("is unavailable: a different node (node3) answered");
+    }
+
+    @Test
+    void a_member_that_cannot_read_the_level_in_use_counts_only_after_its_upgrade() {
+        ownLevels = Levels.of(SELF.id(), new SpokenLevels(9, 9, 9, 9));
+        String incarnation = Incarnations.of(Incarnation.first(entropy)).ownText();
+
+        otherHeaders = Map.of(
+                InternalHeaders.INCARNATION, incarnation, InternalHeaders.LEVEL, "build=8,speaks=8,requires=8,uses=8");
+        assertThat(transfer().cause()).hasMessageContaining("node2 supports only level 8");
+
+        otherHeaders = Map.of(
+                InternalHeaders.INCARNATION, incarnation, InternalHeaders.LEVEL, "build=9,speaks=9,requires=8,uses=8");
+        assertThat(transfer().result().records()).containsExactly(RECORD);
     }
 
     /** They changed places, and only the one that answered knows it. */

@@ -1,6 +1,5 @@
 package io.kvorum.sim;
 
-import io.kvorum.sim.cluster.Tuning;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -12,11 +11,5 @@ class ListSimulationTest {
     void lists_show_each_key_once_and_none_that_was_deleted() {
         new SeedTest("list", ListSimulationTest.class, 3, Simulation::runListing)
                 .run("page listed", "list ended", "prefix listed", "emptied prefix left out");
-    }
-
-    @Tag("long")
-    @Test
-    void prefix_whose_keys_only_a_stale_replica_holds_is_left_out() {
-        Simulation.runListing(2, Tuning.NONE, null).coverage().requireAll("emptied prefix left out");
     }
 }

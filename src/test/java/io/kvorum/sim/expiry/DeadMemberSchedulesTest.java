@@ -179,11 +179,12 @@ class DeadMemberSchedulesTest {
         String lost = keyLostBy(victim);
         script.put(lost, "v");
         script.advanceSeconds(6);
-        victim.disk().failSyncsOf(name -> name.startsWith("snapshot"));
+        victim.disk().failOpensOf(name -> name.startsWith("snapshot"));
         script.join();
 
         script.advanceSeconds(100);
 
+        assertThat(victim.isUp()).isTrue();
         assertThat(victim.storedRecord(lost)).isNull();
         assertThat(script.a.process().coordinator().formerReplicas().holders().of(lost))
                 .contains(victim.id());

@@ -430,6 +430,10 @@ class RollbackSchedulesTest {
         script.put("used", "voucher");
         script.join();
         script.start();
+        // Without the voters' reports nobody records that the members have settled, so the departed node stays a
+        // source.
+        script.cluster.network().setInterceptor((from, call, send) -> call.path()
+                .equals("/internal/voters"));
         script.remove(script.c);
         script.delete("used");
         script.awaitWithin(
