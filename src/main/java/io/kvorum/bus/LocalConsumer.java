@@ -33,7 +33,7 @@ public final class LocalConsumer implements Bus.Registration {
      * Registers the handler on the caller's event loop. It takes effect at once, also in a clustered Vert.x.
      *
      * @param refuse gets the messages that arrive after {@link #unregister}, and must reply at once
-     * @param servesLate whether the handler gets such a message instead
+     * @param servesLate whether the handler gets such a message instead, unless that would bypass an interceptor
      */
     public LocalConsumer(
             Vertx vertx,
@@ -71,8 +71,10 @@ public final class LocalConsumer implements Bus.Registration {
         }
     }
 
+    /** A message must not bypass an interceptor, which might have refused or changed it. */
     private void handleDiscarded(Message<Object> message) {
-        if (servesLate.getAsBoolean()) {
+        if (servesLate.getAsBoolean()
+                && !VertxConsumers.mayIntercept(context.owner().eventBus())) {
             VertxConsumers.keepAnswerable(message, context, this::handle);
         } else {
             onLoop(message, late -> refuse.accept(late, notReady()));

@@ -2,10 +2,13 @@ package io.kvorum.runtime;
 
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
+import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
+import io.vertx.core.eventbus.impl.EventBusImpl;
 import io.vertx.core.eventbus.impl.MessageConsumerImpl;
 import io.vertx.core.eventbus.impl.MessageImpl;
+import java.lang.reflect.Field;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +30,18 @@ public final class VertxConsumers {
         } catch (LinkageError e) {
             // The module path hides this class, and a node must be able to stop there too.
             LOG.debug("Vert.x will drop the messages that are in transit to {}", consumer.address(), e);
+        }
+    }
+
+    /** Whether the bus has inbound interceptors, or cannot be inspected. They never see a discarded message. */
+    public static boolean mayIntercept(EventBus bus) {
+        try {
+            Field interceptors = EventBusImpl.class.getDeclaredField("inboundInterceptors");
+            interceptors.setAccessible(true);
+            return ((Object[]) interceptors.get(bus)).length > 0;
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            LOG.debug("This Vert.x does not show its interceptors", e);
+            return true;
         }
     }
 

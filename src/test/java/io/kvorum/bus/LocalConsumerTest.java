@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.DeliveryContext;
 import io.vertx.core.eventbus.Message;
 import io.vertx.junit5.VertxExtension;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -15,8 +16,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(VertxExtension.class)
 class LocalConsumerTest {
     @ParameterizedTest
-    @CsvSource({"true, relayed", "false, not_ready"})
-    void a_request_in_transit_at_the_unregistration_is_answered(boolean servesLate, String expected, Vertx vertx) {
+    @CsvSource({"true, false, relayed", "false, false, not_ready", "true, true, not_ready"})
+    void a_request_in_transit_at_the_unregistration_is_answered_and_bypasses_no_interceptor(
+            boolean servesLate, boolean hasInterceptor, String expected, Vertx vertx) {
+        if (hasInterceptor) {
+            vertx.eventBus().addInboundInterceptor(DeliveryContext::next);
+        }
         Context context = vertx.getOrCreateContext();
         Promise<Message<Object>> reply = Promise.promise();
 
