@@ -561,7 +561,8 @@ var RetryableWrite = class {
       this.#birth = this.#ids.knowsTime && this.#idsLeft > 0 ? opens : 0n;
       this.#id = this.#birth ? `${opensText}-${this.#ids.name}` : "";
     }
-    const doubled = Math.min(window * 2 ** Math.min(this.#inDoubt.size, 2), remaining / 2);
+    const maxDoubled = Math.max(MAX_LEARNED_WINDOW, remaining / 2);
+    const doubled = Math.min(window * 2 ** Math.min(this.#inDoubt.size, 2), maxDoubled);
     const wanted = Math.max(this.#minWindow, window, doubled);
     const length = Math.max(1, Math.ceil(Math.min(wanted, remaining)));
     const closes = this.#hasWindows && this.#id ? fromMillis(toMillis(opens) + length) : 0n;

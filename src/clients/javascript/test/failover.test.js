@@ -328,17 +328,17 @@ test('ids get a new name when the cluster\'s clock is set back', () => {
   assert(ids.name !== name && ids.tick() < born);
 });
 
-test('doubling the window of a repeat leaves time for another attempt', () => {
-  const lengths = [250, 2000, 3000].map((window) => {
+test('doubling a long window leaves time for another attempt', () => {
+  const lengths = [[250, 4500], [2000, 4500], [3000, 4500], [650, 1350]].map(([window, remaining]) => {
     /** @type {any} */
     const cluster = { writeIds: new WriteIds(), queuedCalls: new Set(), settings: { retryWrites: true } };
     cluster.writeIds.hear(1_800_000_000_000, performance.now());
     const write = new RetryableWrite(cluster, InternalOperation.put('k', 1));
     write.concurrentCalls = new Map();
     write.beginAttempt({}, { window: 200, remaining: 5000 });
-    return windowLength(JSON.parse(`{${write.beginAttempt({}, { window, remaining: 4500 })}}`));
+    return windowLength(JSON.parse(`{${write.beginAttempt({}, { window, remaining })}}`));
   });
-  assert.deepEqual(lengths, [500, 2250, 3000]);
+  assert.deepEqual(lengths, [500, 2250, 3000, 1300]);
 });
 
 test('a write under a new name does not lower the done of a retry', () => {

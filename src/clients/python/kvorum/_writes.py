@@ -30,6 +30,7 @@ REFUSED_ID_CODES = _BAD_TIME_CODES | _NO_ID_CODES
 MAX_REFUSED_IDS = 3
 # A healthy node can pause for about this many seconds.
 _SHORTEST_WINDOW = 0.1
+_LONG_WINDOW = 2
 _COUNTER_BITS = 16
 _COUNTER_MASK = (1 << _COUNTER_BITS) - 1
 
@@ -164,8 +165,8 @@ class Write:
         if not repeats:
             fields += ',"first":true'
         if self._is_plain:
-            # The next attempt has to wait for this window to close, so doubling leaves it time.
-            doubled = min(window * 2 ** min(repeats, 2), time_left / 2)
+            # The next attempt has to wait for this window to close, so a long one leaves it time.
+            doubled = min(window * 2 ** min(repeats, 2), max(_LONG_WINDOW, time_left / 2))
             wanted = max(self._min_window, window, doubled)
             # A window beyond the call's deadline would only delay later writes.
             length = max(_SHORTEST_WINDOW, min(wanted, time_left))

@@ -105,15 +105,18 @@ def test_a_window_ends_at_the_deadline_but_is_never_empty(time_left: float, mill
     assert (closes >> 16) - (opens >> 16) == millis
 
 
-@pytest.mark.parametrize(("seconds", "millis"), [(0.25, 500), (2, 2250), (3, 3000)])
-def test_doubling_the_window_of_a_repeat_leaves_time_for_another_attempt(
-    seconds: float, millis: int
+@pytest.mark.parametrize(
+    ("seconds", "time_left", "millis"),
+    [(0.25, 4.5, 500), (2, 4.5, 2250), (3, 4.5, 3000), (0.625, 1.5, 1250)],
+)
+def test_doubling_a_long_window_leaves_time_for_another_attempt(
+    seconds: float, time_left: float, millis: int
 ) -> None:
     ids = WriteIds()
     ids.hear(1_800_000_000_000, float("inf"))
     write = Write(ids, "k", plain=True, retry=True)
     begin(write, "first", 0.2, 5)
-    opens, closes = window(begin(write, "repeat", seconds, 4.5))
+    opens, closes = window(begin(write, "repeat", seconds, time_left))
     assert (closes >> 16) - (opens >> 16) == millis
 
 

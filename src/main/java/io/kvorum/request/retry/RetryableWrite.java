@@ -147,8 +147,9 @@ public final class RetryableWrite {
 
     private RequestOptions fields(long patienceMillis, long remainingMillis) {
         HybridTimestamp from = doubtful == 0 || !plain ? id.birth() : ids.tick().max(notBefore);
-        // The next attempt has to wait for this window to close, so doubling leaves it half of the time.
-        long doubled = Math.min(patienceMillis << Math.min(doubtful, MAX_DOUBLINGS), remainingMillis / 2);
+        // The next attempt has to wait for this window to close, so a long one leaves it half of the time.
+        long maxDoubled = Math.max(MAX_WIDENED_MILLIS, remainingMillis / 2);
+        long doubled = Math.min(patienceMillis << Math.min(doubtful, MAX_DOUBLINGS), maxDoubled);
         long length = Math.max(Math.max(minWindowMillis, patienceMillis), doubled);
         HybridTimestamp to = HybridTimestamp.ofMillis(from.millis() + length);
         window = plain ? new Window(from, to) : null;

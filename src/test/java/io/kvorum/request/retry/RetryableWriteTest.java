@@ -49,13 +49,14 @@ class RetryableWriteTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"200, 400", "2000, 2300", "3000, 3000"})
-    void doubling_the_window_of_a_repeat_leaves_time_for_another_attempt(long patienceMillis, long expectedMillis) {
+    @CsvSource({"200, 4600, 400", "2000, 4600, 2300", "3000, 4600, 3000", "650, 1350, 1300"})
+    void doubling_a_long_window_leaves_time_for_another_attempt(
+            long patienceMillis, long remainingMillis, long expectedMillis) {
         RetryableWrite put = ids.begin("k", PUT);
         send(put);
         nanos += 400 * MILLI;
 
-        put.nextAttempt(patienceMillis, 4_600);
+        put.nextAttempt(patienceMillis, remainingMillis);
 
         assertThat(put.delayMillis()).isEqualTo(expectedMillis);
     }
