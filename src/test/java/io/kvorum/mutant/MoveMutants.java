@@ -15,7 +15,6 @@ final class MoveMutants {
     private static final String TRANSFER = "replication/transfer/RangeTransfer.java";
     private static final String CALM = "sim.moves.MoveSchedulesTest#";
     private static final String FAULTS = "sim.moves.MoveFaultSchedulesTest#";
-    private static final String MEMBERS = "sim.moves.MoveMemberSchedulesTest#";
     private static final String REQUESTS = "sim.moves.MoveRequestSchedulesTest#";
     private static final String RECORDS = "sim.moves.MoveRecordSchedulesTest#";
     private static final String ZONES = "sim.moves.MoveZoneSchedulesTest#";
