@@ -60,6 +60,10 @@ public final class Exclusions {
         return of(node).number > of(node).passed;
     }
 
+    public boolean excludesAny() {
+        return excludesAny;
+    }
+
     /** The nodes that have ever been excluded, sorted. */
     public List<String> nodes() {
         return List.copyOf(entries.keySet());

@@ -97,6 +97,9 @@ final class ExclusionMutants {
             Mutant.of("inherits-no-floor", "An excluded node does not inherit the promise floor.")
                     .in(QUARANTINE, "host.storage().inherit(status.horizon())", "Future.succeededFuture()")
                     .caughtByTest(SCHEDULES + FLOOR, RARE),
+            Mutant.of("inherits-no-incarnation", "A node that was excluded vouches for files from before a purge.")
+                    .in(QUARANTINE, "inheritIncarnations(others);", "")
+                    .caughtByTest(SCHEDULES + "returned_node_does_not_vouch_for_files_from_before_a_purge", RARE),
             Mutant.of("keeps-its-hints-and-requests", "A running node checks its files without restarting.")
                     .in(INCARNATIONS, "if (!hasServed) {", "if (true) {")
                     .caughtByTest(SCHEDULES + RETURN, RARE),

@@ -36,7 +36,8 @@ class ExclusionEvidenceTest {
                 Set.of(),
                 Exclusions.parse("c=" + entry),
                 null,
-                false);
+                false,
+                Map.of());
         ExclusionEvidence evidence = new ExclusionEvidence("c", new Exclusions.Entry(3, 1, 0, 0), Map.of("a", status));
 
         assertThat(evidence.isWitness("a")).isEqualTo(isWitness);

@@ -17,11 +17,13 @@ import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.cluster.Tuning;
 import io.kvorum.storage.EngineType;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Schedules in which node c stays away until a and b have excluded it. With these settings that takes 26 seconds. */
 class ExclusionSchedulesTest {
@@ -291,6 +293,57 @@ class ExclusionSchedulesTest {
         setCutOff(c, false);
         script.start();
         assertThat(script.storedValues(GONE)).isEmpty();
+    }
+
+    private void returnWhileAIsDownAndThenLoseB() {
+        a.kill();
+        c.start();
+        awaitPassed(c, 1);
+        setCutOff(b, true);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1})
+    void returned_node_does_not_vouch_for_files_from_before_a_purge(long numberInFiles) {
+        start();
+        c.kill();
+        script.awaitWithin(60, "the exclusion", () -> entry(a, c).compared() == numberInFiles);
+        Map<String, byte[]> files = a.copyFiles();
+        purgeWithoutC(GONE);
+        returnWhileAIsDownAndThenLoseB();
+
+        a.restore(files, false);
+        a.start();
+        script.advanceSeconds(15);
+        assertThat(c.storedState(GONE).values()).isEmpty();
+        assertThat(a.process()
+                        .coordinator()
+                        .members()
+                        .incarnationMonitor()
+                        .incarnations()
+                        .own()
+                        .generation())
+                .as("the generation, which grows when a node learns of a loss")
+                .isEqualTo(2);
+
+        setCutOff(b, false);
+        script.start();
+
+        assertThat(script.storedValues(GONE)).isEmpty();
+        assertServesTheLatest(a);
+    }
+
+    @Test
+    void returned_node_vouches_for_the_latest_files_of_a_member_that_was_down() {
+        start();
+        c.kill();
+        purgeWithoutC(GONE);
+        returnWhileAIsDownAndThenLoseB();
+
+        a.start();
+        script.awaitWithin(10, "a serves", () -> a.isUp() && a.canVote());
+
+        assertServesTheLatest(a);
     }
 
     /** Of seven members, the returning node first reaches only an emptied replica and two others, which are too few to vouch. */
