@@ -334,6 +334,34 @@ class ExclusionSchedulesTest {
     }
 
     @Test
+    void returning_node_exposes_the_old_files_of_a_member_that_only_it_reaches() {
+        start();
+        c.kill();
+        script.awaitWithin(60, "the exclusion", () -> entry(a, c).compared() == 1);
+        Map<String, byte[]> files = a.copyFiles();
+        purgeWithoutC(GONE);
+        // Writes advance a's incarnation beyond what its next start can reach.
+        for (int i = 0; i < 8; i++) {
+            script.put("filler", "v" + i);
+            script.advanceSeconds(3);
+        }
+        a.kill();
+        a.restore(files, false);
+        script.setPartitioned(a, b, true);
+        // Without statuses, c vouches for a before it can learn what b knows.
+        drop("horizon");
+        a.start();
+        c.start();
+        script.advanceSeconds(4);
+
+        drop();
+        script.advanceSeconds(20);
+
+        assertThat(c.storedState(GONE).values()).isEmpty();
+        assertThat(b.storedState(GONE).values()).isEmpty();
+    }
+
+    @Test
     void returned_node_vouches_for_the_latest_files_of_a_member_that_was_down() {
         start();
         c.kill();
