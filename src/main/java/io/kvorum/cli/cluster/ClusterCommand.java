@@ -70,11 +70,15 @@ public final class ClusterCommand {
         /** Requests the change, and prints and returns the members. */
         JsonObject change(Function<RawClient, Future<JsonObject>> request) {
             wait.check();
-            JsonObject answer = ask(
-                    patient(),
-                    (session, servers) -> session.await(request.apply(RawClient.http(session.vertx(), servers))));
+            JsonObject answer = askPatiently(request);
             show(answer, members(answer));
             return answer;
+        }
+
+        private JsonObject askPatiently(Function<RawClient, Future<JsonObject>> request) {
+            return ask(
+                    patient(),
+                    (session, servers) -> session.await(request.apply(RawClient.http(session.vertx(), servers))));
         }
 
         /**
@@ -90,12 +94,12 @@ public final class ClusterCommand {
         boolean awaitsJoiningNode(String id) {
             wait.check();
             return wait.isWanted()
-                    && LayoutText.ids(askRaw(client -> client.clusterNodes()), "joining")
+                    && LayoutText.ids(askPatiently(RawClient::clusterNodes), "joining")
                             .contains(id);
         }
 
         void awaitRemoval(String id) {
-            wait.awaitRemoval(console(), target().options(console()), id);
+            wait.awaitRemoval(console(), patient(), id);
         }
     }
 

@@ -32,8 +32,8 @@ public final class Target {
     @Option(
             names = "--timeout",
             paramLabel = "TIME",
-            description = "Timeout for the whole request, including failover (default 5s). Give a duration such as"
-                    + " 1m30s, or a number of milliseconds.")
+            description = "Timeout for the whole request, including failover (default 5s; 30s for bulk commands and"
+                    + " cluster changes). Give a duration such as 1m30s, or a number of milliseconds.")
     private String timeout;
 
     @Option(

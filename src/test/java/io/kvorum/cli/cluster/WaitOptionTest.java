@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cli.CliTest;
 import io.kvorum.client.FakeHttpNode;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -181,6 +184,23 @@ class WaitOptionTest extends CliTest {
 
         assertThat(left.exit()).isZero();
         assertThat(left.err()).contains("node3 is down, and will catch up", "you can now stop node5");
+    }
+
+    @Test
+    @Tag("medium")
+    void the_lookup_before_a_leave_outlasts_the_timeout_of_an_ordinary_command() {
+        other.route("GET /health", 200, health("node4", 4, false));
+        CompletableFuture<HttpServerRequest> lookup = new CompletableFuture<>();
+        node.override(lookup::complete);
+        CompletableFuture<Outcome> leave =
+                CompletableFuture.supplyAsync(() -> run("cluster", "leave", "node5", "--wait"));
+        HttpServerRequest held = lookup.orTimeout(1, TimeUnit.MINUTES).join();
+
+        assertThat(run("cluster", "nodes").err()).contains("within 5000 ms");
+        node.override(null);
+        held.response().end(members.encode());
+
+        assertThat(leave.join().err()).contains("you can now stop node5");
     }
 
     @Test
