@@ -93,9 +93,15 @@ public final class JobMix {
                 String cause = failure instanceof KvorumException known
                         ? known.code()
                         : failure.getClass().getSimpleName();
-                failures.computeIfAbsent(cause, first -> new LongAdder()).increment();
+                failures.computeIfAbsent(cause, first -> reportFirst(failure)).increment();
             }
         }
+    }
+
+    /** Returns the counter for a new cause. The cause alone would not say which call failed, or why. */
+    private static LongAdder reportFirst(RuntimeException failure) {
+        failure.printStackTrace();
+        return new LongAdder();
     }
 
     /** Returns false at the end of the run. */
