@@ -6,7 +6,7 @@
 
   <groupId>io.kvorum</groupId>
   <artifactId>kvorum-parent</artifactId>
-  <version>0.11.0</version>
+  <version>0.12.0</version>
   <packaging>pom</packaging>
   <name>Kvorum parent</name>
   <description>What the modules of Kvorum share: versions, compiler checks, format and relocation</description>

@@ -18,7 +18,7 @@
     <dependency>
       <groupId>io.kvorum</groupId>
       <artifactId>kvorum-client</artifactId>
-      <version>0.11.0</version>
+      <version>0.12.0</version>
     </dependency>
     <!-- Only for storing objects. -->
     <dependency>
@@ -37,7 +37,7 @@
     <dependency>
       <groupId>io.kvorum</groupId>
       <artifactId>kvorum-embedded</artifactId>
-      <version>0.11.0</version>
+      <version>0.12.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -32,7 +32,7 @@
     <dependency>
       <groupId>io.kvorum</groupId>
       <artifactId>kvorum-client</artifactId>
-      <version>0.11.0</version>
+      <version>0.12.0</version>
     </dependency>
     <dependency>
       <groupId>io.quarkus</groupId>
@@ -42,7 +42,7 @@
     <dependency>
       <groupId>io.kvorum</groupId>
       <artifactId>kvorum-embedded</artifactId>
-      <version>0.11.0</version>
+      <version>0.12.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -20,7 +20,7 @@
     <dependency>
       <groupId>io.kvorum</groupId>
       <artifactId>kvorum-spring-boot-starter</artifactId>
-      <version>0.11.0</version>
+      <version>0.12.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.session</groupId>
@@ -52,7 +52,7 @@
     <dependency>
       <groupId>io.kvorum</groupId>
       <artifactId>kvorum-embedded</artifactId>
-      <version>0.11.0</version>
+      <version>0.12.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

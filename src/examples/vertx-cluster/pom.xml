@@ -18,7 +18,7 @@
     <dependency>
       <groupId>io.kvorum</groupId>
       <artifactId>kvorum-vertx-cluster-manager</artifactId>
-      <version>0.11.0</version>
+      <version>0.12.0</version>
     </dependency>
     <!-- Or any other logger for SLF4J. -->
     <dependency>
