@@ -37,7 +37,7 @@ public final class Coordinator {
             Hints hints,
             PaxosCoordinator paxos,
             LargeReads largeReads) {
-        this(settings, ports, layout, hints, paxos, largeReads, new Forwarder(ports, () -> false, false, () -> 0));
+        this(settings, ports, layout, hints, paxos, largeReads, new Forwarder(ports, false, false, () -> 0));
     }
 
     /** Creates a coordinator, which asks {@code layout} for the current layout at each request. */

@@ -21,7 +21,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -35,7 +34,7 @@ import java.util.function.Predicate;
  *       and only while another replica responds, so retries add nothing to an overload of all nodes.
  *   <li>If the write came with an id, its client is told at once that the outcome is unknown, and retries it. Only a
  *       replica, which forwards a write merely to avoid contention, retries such a write itself.
- *   <li>While some member is too old for ids, the write waits for its deadline.
+ *   <li>A write that gets no id, as under siblings, waits for its deadline.
  * </ul>
  *
  * <p>Used on one loop.
@@ -51,7 +50,7 @@ public final class Forwarder {
     private static final int MIN_BYTES_PER_MILLI = 1_000;
 
     private final ReplicationPorts ports;
-    private final BooleanSupplier canAssignIds;
+    private final boolean assignsIds;
     private final boolean retryWrites;
     private final WriteIds ids;
     private final PeerSuspicion suspicion;
@@ -71,12 +70,12 @@ public final class Forwarder {
     /**
      * Creates the forwarder of one loop.
      *
-     * @param canAssignIds whether all members currently support write ids
+     * @param assignsIds false under siblings, where ids do not work
      * @param retryWrites whether plain writes are retried too. Unlike those that need Paxos, they can then apply twice
      */
-    public Forwarder(ReplicationPorts ports, BooleanSupplier canAssignIds, boolean retryWrites, LongSupplier random) {
+    public Forwarder(ReplicationPorts ports, boolean assignsIds, boolean retryWrites, LongSupplier random) {
         this.ports = ports;
-        this.canAssignIds = canAssignIds;
+        this.assignsIds = assignsIds;
         this.retryWrites = retryWrites;
         this.ids = new WriteIds(ports.clock()::nanoTime, random);
         this.suspicion = new PeerSuspicion(ports);
@@ -110,7 +109,7 @@ public final class Forwarder {
      */
     public List<Future<WriteAnswer>> runWithIds(
             List<WriteRequest> requests, Function<List<WriteRequest>, List<Future<WriteAnswer>>> run) {
-        if (!canAssignIds.getAsBoolean()) {
+        if (!assignsIds) {
             return List.of();
         }
         // A round refuses an id that was born before the key's last plain write, which may be from this millisecond.
@@ -175,9 +174,7 @@ public final class Forwarder {
             this.lastFailure = refusal;
             this.timeoutMillis = ports.millisUntil(request.deadlineNanos());
             this.needsPaxos = localFallback.isPresent() || request.needsPaxos();
-            if (!request.options().contains(RequestFields.ID)
-                    && (needsPaxos || retryWrites)
-                    && canAssignIds.getAsBoolean()) {
+            if (!request.options().contains(RequestFields.ID) && (needsPaxos || retryWrites) && assignsIds) {
                 ids.hear(ports.clock().fastestMillis(), ports.clock().nanoTime());
                 retryState = ids.begin(request.key(), WriteKind.of(request, needsPaxos));
                 outcome.future().onComplete(ended -> retryState.end());

@@ -18,6 +18,7 @@ import io.kvorum.storage.BadBlock;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Dot;
 import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Receipts;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.Window;
 import io.vertx.core.Future;
@@ -87,12 +88,20 @@ final class WritePath {
         }
         // The write would take a timestamp from the future, and pull the hybrid clocks of all replicas along.
         if (aheadMillis > Math.min(Attempt.MAX_AHEAD_MILLIS, ports.millisUntil(request.deadlineNanos()))) {
-            throw new KvorumException(
+            KvorumException skew = new KvorumException(
                     FailureCode.CLOCK_SKEW,
                     "The client's timestamp for this write is " + aheadMillis
                             + " ms ahead of the cluster's clock. Synchronize the client's clock (check NTP), or use the time in the "
                             + Attempt.TIME_HEADER + " response header",
                     Map.of("aheadMillis", aheadMillis, "limitMillis", Attempt.MAX_AHEAD_MILLIS));
+            if (!attempt.first() || !request.needsPaxos()) {
+                throw skew;
+            }
+            // The client would take a new id. But this may be a proxy's copy of what a faster node has applied.
+            return paxos.read(request.key(), request.deadlineNanos())
+                    .compose(current -> Receipts.isIn(current.versioned().last(), attempt.id())
+                            ? admit(request)
+                            : Future.failedFuture(skew));
         }
         Promise<Void> due = Promise.promise();
         ports.scheduler().after(aheadMillis, due::complete);

@@ -152,7 +152,7 @@ public record RateLimitCall(long rate, long perMillis, long burst, long cost) {
     private Decision decide(BigInteger owed, long atMillis, long nowMillis) {
         BigInteger refill = times(burst, perMillis);
         // A fast clock or a slower limit has left more than an empty bucket. That is cut back even by a refused call,
-        // because its caller would otherwise wait in vain.
+        // because its caller would otherwise wait in vain. A peek waits for nothing, and may name another limit.
         BigInteger before = owed.min(refill);
         BigInteger wanted = before.add(times(cost, perMillis));
         BigInteger lacking = wanted.subtract(refill);
@@ -161,7 +161,7 @@ public record RateLimitCall(long rate, long perMillis, long burst, long cost) {
         return new Decision(
                 refill.subtract(after).divide(BigInteger.valueOf(perMillis)).longValueExact(),
                 isAdmitted ? 0 : atMillis - nowMillis + millis(lacking),
-                after.equals(owed) ? null : stored(atMillis, after),
+                cost == 0 || after.equals(owed) ? null : stored(atMillis, after),
                 atMillis + Math.max(MIN_TTL_MILLIS, millis(after)));
     }
 

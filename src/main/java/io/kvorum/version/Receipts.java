@@ -27,6 +27,9 @@ public final class Receipts {
     static final int MAX_CLIENTS = 256;
     static final int MAX_BYTES = 192 * 1024;
 
+    /** A larger value and the largest taken one would not fit into one line of the log. */
+    private static final int LARGEST_BESIDE_TAKEN = 16 << 20;
+
     /** The clients by the hash of their names, least recently active first. */
     final Map<Long, Client> clients = new LinkedHashMap<>();
     /** A write that was born up to this time may have been applied even if it has no receipt. */
@@ -75,6 +78,17 @@ public final class Receipts {
             receipts.horizon = receipts.horizon.max(HybridTimestamp.ofMillis(floorMillis + 1));
         }
         return receipts;
+    }
+
+    /** The receipts in a key's last write, which may be null. Unlike {@link #of}, they cannot tell what was forgotten. */
+    public static Receipts carriedBy(Sibling last) {
+        return Objects.requireNonNullElseGet(
+                ReceiptsCodec.decode(last), () -> new Receipts(HybridTimestamp.ZERO, HybridTimestamp.ZERO));
+    }
+
+    /** Whether a key's last write, which may be null, has a receipt of the write with this id. */
+    public static boolean isIn(Sibling last, WriteId id) {
+        return carriedBy(last).get(id.clientHash(), id.birth()) != null;
     }
 
     /** The write's receipt, or null if it has none. */
@@ -132,11 +146,24 @@ public final class Receipts {
             }
         }
         String text = ReceiptsCodec.encode(this, next.last());
-        while (text.length() > MAX_BYTES) {
+        while (text.length() > MAX_BYTES && text.length() > MAX_BYTES + sparedChars(next.last())) {
             dropOlderHalf();
             text = ReceiptsCodec.encode(this, next.last());
         }
         return withAttributes(next, next.last().attributes().with(Attribute.RECEIPTS, text));
+    }
+
+    /** The limit spares one value, because nothing else holds what a take has deleted. */
+    private long sparedChars(Sibling last) {
+        if (!last.isTombstone() && last.value().bytes().length > LARGEST_BESIDE_TAKEN) {
+            return 0;
+        }
+        return clients.values().stream()
+                .flatMap(client -> client.receipts.values().stream())
+                .mapToLong(receipt ->
+                        receipt.value() == null ? 0 : 4L * receipt.value().bytes().length / 3)
+                .max()
+                .orElse(0);
     }
 
     private void dropOlderHalf() {

@@ -6,7 +6,7 @@ import java.util.List;
 final class PaxosMutants {
     private static final String ACCEPTOR = "paxos/Acceptor.java";
     private static final String TALLY = "quorum/VoteTally.java";
-    private static final String PROPOSAL = "replication/paxos/WriteWithoutId.java";
+    private static final String ENTRY = "replication/paxos/BatchEntry.java";
     private static final String PROPOSER = "replication/paxos/Proposer.java";
     private static final String RETENTION = "replication/Retention.java";
     private static final String PURGE = "replication/purge/TombstonePurge.java";
@@ -56,12 +56,15 @@ final class PaxosMutants {
                                     + "#record_transferred_under_a_later_promise_is_kept_but_not_returned_without_a_round",
                             "a record must be handed over between the two steps of a round"),
             Mutant.of("retry-writes-again", "A write is tried again although its dot may have stood and been replaced.")
-                    .in(PROPOSAL, "found.context().covers(dot)", "false")
+                    .in(ENTRY, "round.found().context().covers(last.dot())", "false")
                     .caughtByTest(
                             SCHEDULES + "#partly_accepted_write_that_was_chosen_and_deleted_is_not_applied_again",
                             "others must read and delete the value before the retry"),
             Mutant.of("covered-is-success", "A write counts as done when the key's context covers its dot.")
-                    .in(PROPOSAL, "state.last().dot().equals(dot)", "mayBeWritten() && state.context().covers(dot)")
+                    .in(
+                            "replication/paxos/ReceiptStore.java",
+                            "receipts.get(found.dot())",
+                            "receipts.keySet().stream().filter(round.found().context()::covers).map(receipts::get).findAny().orElse(null)")
                     .caughtByTest(
                             SCHEDULES
                                     + "#partly_accepted_write_that_was_never_chosen_is_not_acknowledged_although_its_dot_is_covered",
@@ -152,8 +155,13 @@ final class PaxosMutants {
             Mutant.of(
                             "plain-write-replaced-by-weaker-one",
                             "A plain write shares the round of one that reaches fewer replicas.")
-                    .in(QUEUES, "next.sharing.equals(runs.sharing)", "next.sharing instanceof PlainWrite")
-                    .caughtByTest(SHARED, "simulated writes of reserved keys all have the same W"));
+                    .in("replication/paxos/PendingWrite.java", "return w == other.w", "return w > 0")
+                    .caughtByTest(SHARED, "simulated writes of reserved keys all have the same W"),
+            Mutant.of(
+                            "delete-shares-a-later-put",
+                            "A delete shares its round with a later put, which a full node refuses.")
+                    .in(QUEUES, "Math.min(upToDelete, sharing.size())", "sharing.size()")
+                    .caughtByTest(SHARED, "simulations of reserved keys have ample memory"));
 
     private PaxosMutants() {}
 

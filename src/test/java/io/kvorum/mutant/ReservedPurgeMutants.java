@@ -7,7 +7,7 @@ final class ReservedPurgeMutants {
     private static final String METADATA = "storage/engine/Metadata.java";
     private static final String PURGE = "replication/purge/ReservedKeyPurge.java";
     private static final String RECORDS = "replication/purge/ReservedRecords.java";
-    private static final String PROPOSAL = "replication/paxos/WriteWithoutId.java";
+    private static final String BATCH = "replication/paxos/ReceiptBatch.java";
     private static final String SCHEDULES = "sim.paxos.ReservedPurgeSchedulesTest#";
     private static final String BUSY = "sim.expiry.BusyPurgeSchedulesTest#";
     private static final String FEW_KEYS = "random runs have too few keys for a purge to fall behind";
@@ -72,19 +72,22 @@ final class ReservedPurgeMutants {
             Mutant.of(
                             "retry-below-floor",
                             "A write is tried again although the key that showed its outcome may be purged.")
-                    .in(PROPOSAL, "Acceptor.isBelowFloor(own.timestamp(), floorMillis)", "floorMillis < 0")
+                    .in(
+                            "replication/paxos/BatchEntry.java",
+                            "Acceptor.isBelowFloor(last.timestamp(), round.floorMillis())",
+                            "false")
                     .caughtByTest(
                             SCHEDULES + "write_is_not_retried_once_the_evidence_of_its_outcome_may_have_been_purged",
                             "the request must outlast a purge"),
             Mutant.of("plain-write-not-noted", "A round does not note that it found a plain write.")
-                    .in(PROPOSAL, "ReservedKeys.plainUntilMillis(found)", "0")
+                    .in(BATCH, "ReservedKeys.plainUntilMillis(found)", "0")
                     .caughtByTest(
                             SCHEDULES + "key_that_had_a_plain_write_stays_as_long_as_any_tombstone",
                             "the plain copy must come after the purge"),
             Mutant.of(
                             "sent-plain-write-not-noted",
                             "A round that completes a plain write does not note that copies of it were sent.")
-                    .in(PROPOSAL, "Math.max(sentUntilMillis,", "Math.max(0,")
+                    .in(BATCH, "Needed.until(sent.expiresMillis(), sent.timestamp())", "0")
                     .caughtByTest(
                             SCHEDULES + "key_stays_as_long_as_any_tombstone_when_a_round_has_completed_a_plain_write",
                             "the round must not find the write"),

@@ -5,6 +5,8 @@ import java.util.List;
 /** Retryable writes: receipts, windows, and the rules of their senders. */
 final class RetryMutants {
     private static final String BATCH = "replication/paxos/ReceiptBatch.java";
+    private static final String ENTRY = "replication/paxos/BatchEntry.java";
+    private static final String STORED = "replication/paxos/StoredReceipts.java";
     private static final String RECEIPTS = "version/Receipts.java";
     private static final String WRITE = "request/retry/RetryableWrite.java";
     private static final String CALLS = "request/retry/KeyCalls.java";
@@ -18,13 +20,16 @@ final class RetryMutants {
     static final List<Mutant> ALL = List.of(
             Mutant.of("receipt-not-stored", "A round applies a write with an id and stores no receipt.")
                     .in(
-                            BATCH,
-                            "receipts.put(entry.client, entry.birth(), ReceiptAnswers.stored(receipt, mayBeRepeated));",
+                            STORED,
+                            "round.receipts().put(client, birth, ReceiptAnswers.stored(request, receipt, mayBeRepeated));",
                             "")
                     .caughtByTest(
                             SCHEDULES + "duplicates_that_share_a_round_are_applied_once", "two attempts must arrive"),
             Mutant.of("receipts-not-carried-on", "A round without an id drops the receipts that it found.")
-                    .in("replication/paxos/Proposer.java", "if (!change.hasReceipts())", "if (change == null)")
+                    .in(
+                            "replication/paxos/Proposer.java",
+                            "receipts.attachTo(change.next(round),",
+                            "(change.hasIds() ? receipts : Receipts.carriedBy(null)).attachTo(change.next(round),")
                     .caughtByTest(
                             SCHEDULES + "retries_get_the_original_responses_although_the_key_has_changed_since",
                             "a lost receipt only makes the outcome unknown"),
@@ -32,22 +37,46 @@ final class RetryMutants {
                     .in(
                             BATCH,
                             "        dots = null;\n",
-                            "        dots = null; if (entries.get(0).made.isEmpty()) { answer(new ReadAnswer(\"\", found, null), nowMillis); }\n")
+                            "        dots = null; if (entries.get(0).store.isIn(Receipts.carriedBy(round.found().last()))) { answer(new ReadAnswer(\"\", round.found(), null), round.nowMillis()); }\n")
                     .caughtByTest(
                             SCHEDULES + "receipt_on_one_replica_is_not_returned_before_a_majority_has_it",
                             "the first attempt must stop halfway"),
             Mutant.of("repeat-refused-by-look", "A repeat is refused without a receipt.")
-                    .in(BATCH, "!entry.attempt.first() || ", "")
+                    .in(ENTRY, "!store.isFirst() || limits", "limits")
                     .caughtByTest(
                             SCHEDULES + "late_duplicate_of_a_refused_take_does_not_take_the_next_token",
                             "the first attempt must arrive last"),
             Mutant.of(
                             "replaced-round-not-applied",
                             "A write whose receipt a plain copy has replaced counts as not applied.")
-                    .in(BATCH, "found.context().covers(last.dot())", "false")
+                    .in(STORED, " && !mayHaveStood", "")
                     .caughtByTest(
                             "sim.paxos.LoneCallerSchedulesTest#chosen_write_that_a_plain_write_replaced_has_an_unknown_outcome",
                             "a read and a plain copy must come between two rounds of one attempt"),
+            Mutant.of(
+                            "copy-fails-against-original",
+                            "A proxy's copy of a first attempt is refused although it has a receipt.")
+                    .in(BATCH, "entry.store.isIn(stored)", "false")
+                    .caughtByTest(
+                            SCHEDULES + "copy_of_a_first_attempt_gets_the_result_of_its_original",
+                            "a proxy must repeat the attempt"),
+            Mutant.of(
+                            "copy-refused-for-skew",
+                            "A node with a slow clock refuses a proxy's copy although it has a receipt.")
+                    .in(
+                            "replication/WritePath.java",
+                            "if (!attempt.first() || !request.needsPaxos()) {",
+                            "if (attempt != null) {")
+                    .caughtByTest(
+                            SCHEDULES + "copy_of_a_first_attempt_is_not_refused_by_a_node_whose_clock_is_behind",
+                            "a proxy must repeat the attempt"),
+            Mutant.of(
+                            "refused-copy-gets-new-id",
+                            "A client takes a new id after a node has refused only a proxy's copy.")
+                    .in(WRITE, " && !keepsId", "")
+                    .caughtByTest(
+                            CLIENT + "a_round_keeps_its_id_through_a_refusal_until_the_id_itself_is_refused",
+                            "a proxy must repeat the attempt"),
             Mutant.of("any-refusal-ends-doubt", "A client takes the refusal of a repeat for that of the whole call.")
                     .in(WRITE, "doubtful == 0 || isVerdict(code)", "code != null")
                     .caughtByTest(
@@ -87,7 +116,7 @@ final class RetryMutants {
                             SCHEDULES + "retry_is_not_applied_again_after_the_receipts_were_stripped",
                             "the receipts must go during the call"),
             Mutant.of("round-below-birth", "A round takes a timestamp before the birth of its write.")
-                    .in(BATCH, "latest = latest.max(entry.attempt.notBefore());", "")
+                    .in(BATCH, "latest = latest.max(entry.store.notBefore());", "")
                     .caughtByTest(
                             SCHEDULES + "retry_is_not_applied_again_after_the_receipts_were_stripped",
                             "the id must be slightly ahead"),
@@ -163,7 +192,7 @@ final class RetryMutants {
             Mutant.of(
                             "round-repeats-plain-write",
                             "A round applies a plain write whose first attempt it may have found.")
-                    .in(BATCH, "heedsPlainWrites && ", "entry == null && ")
+                    .in(STORED, "heedsPlainWrites && ", "round == null && ")
                     .caughtByTest(
                             SCHEDULES + "retry_at_a_replica_that_missed_the_take_does_not_resurrect_the_value",
                             "a take must come between the attempts"),

@@ -7,7 +7,6 @@ import io.kvorum.testing.Http;
 import io.kvorum.testing.Http.Response;
 import io.kvorum.testing.TestAccounts;
 import io.kvorum.testing.TestNodes;
-import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
@@ -72,16 +71,15 @@ class WriteIdNodesTest {
     }
 
     @Test
-    void the_repeat_of_a_take_says_when_the_value_was_too_large_to_keep() {
-        String large = "x".repeat(40_000);
+    void the_repeat_of_a_take_gets_a_value_of_any_size() {
+        String large = "x".repeat(1_000_000);
         Http.put(nodes.url("node1", "/kv/job"), large, AUTH, shop);
         String take = "/kv/job?take=true&" + id();
 
         assertThat(send(shop, "DELETE", take).json().getString("value")).isEqualTo(large);
-        JsonObject repeat = send(shop, "DELETE", take).json();
+        Http.put(nodes.url("node1", "/kv/job"), "next", AUTH, shop);
 
-        assertThat(repeat.getString("detail")).contains("already applied", "larger than 32768 bytes");
-        assertThat(repeat.getBoolean("repeatable")).isFalse();
+        assertThat(send(shop, "DELETE", take).json().getString("value")).isEqualTo(large);
     }
 
     @ParameterizedTest

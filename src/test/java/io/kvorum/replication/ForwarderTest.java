@@ -31,10 +31,7 @@ class ForwarderTest {
     private final VirtualTime time = new VirtualTime();
     private final ManualReplicas replicas = new ManualReplicas();
     private final Forwarder forwarder = new Forwarder(
-            new ReplicationPorts(replicas, time.clock(), time.scheduler(), new RecordedEvents()),
-            () -> true,
-            false,
-            () -> 1);
+            new ReplicationPorts(replicas, time.clock(), time.scheduler(), new RecordedEvents()), true, false, () -> 1);
     private final List<WriteRequest> ranHere = new ArrayList<>();
     private final Promise<WriteAnswer> resultHere = Promise.promise();
 

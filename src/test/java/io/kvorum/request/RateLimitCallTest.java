@@ -72,6 +72,15 @@ class RateLimitCallTest {
     }
 
     @Test
+    void a_peek_with_a_shorter_period_refills_nothing() {
+        call(costing(10, TEN_A_MINUTE), 0);
+
+        assertThat(call(new RateLimitCall(100, 1_000, 100, 0), 1).next()).isNull();
+
+        assertThat(call(TEN_A_MINUTE, 2_000).isAdmitted()).isFalse();
+    }
+
+    @Test
     void a_refusal_and_a_peek_write_nothing() {
         assertThat(call(costing(0, TEN_A_MINUTE), 0))
                 .extracting(Decision::remaining, Decision::next)

@@ -12,6 +12,7 @@ import io.kvorum.ring.Ring;
 import io.kvorum.sim.clients.SimClient;
 import io.kvorum.sim.clients.SimDirectoryLister;
 import io.kvorum.sim.clients.SimLister;
+import io.kvorum.sim.clients.SimProxy;
 import io.kvorum.sim.cluster.SimBuild;
 import io.kvorum.sim.cluster.SimCluster;
 import io.kvorum.sim.cluster.SimNode;
@@ -300,7 +301,15 @@ final class Simulation {
         Upgrade upgrade = seed % 10 == 9 ? Upgrade.early(settings) : Upgrade.completed(settings);
         Simulation simulation = new Simulation(seed, settings, faults, upgrade, log);
         simulation.registerWorkload = new RegisterWorkload(simulation.cluster, faults, new Random(seed + 5));
-        return simulation.run(tuning);
+        return simulation.run(simulation.varyIds(tuning));
+    }
+
+    /** Switches ids off for some seeds, and lets a proxy repeat the attempts of others. */
+    private Tuning varyIds(Tuning tuning) {
+        if (tuning.retriesWrites() && (seed % 5 == 0 || seed % 5 == 4)) {
+            cluster.putBehind(new SimProxy(cluster, seed));
+        }
+        return tuning.retriesWrites() && seed % 5 == 3 ? tuning.withoutIds() : tuning;
     }
 
     /** Runs a seed in which clients contend for a lock. By its remainder of three, it is healthy, has faults, or has moves. */
@@ -314,7 +323,7 @@ final class Simulation {
                     .orElseThrow();
             Simulation simulation = ofMoves(seed, scenario, log);
             MoveRun moves = new MoveRun(simulation.cluster, scenario, random);
-            return simulation.contend(tuning, false, scenario.skewsClocks(), moves::run);
+            return simulation.contend(simulation.varyIds(tuning), false, scenario.skewsClocks(), moves::run);
         }
         boolean isHealthy = seed % 3 == 0;
         SimSettings settings = settings(seed).conditional();
@@ -324,7 +333,10 @@ final class Simulation {
         // Stalled stores would delay a hand-over.
         Tuning steady = new Tuning(tuning.busy(), tuning.frontLoops(), Tuning.AMPLE_MEMORY, 0, tuning.scans());
         return simulation.contend(
-                isHealthy ? steady : tuning, isHealthy, false, () -> simulation.injectFaults(LOCKING_MILLIS));
+                isHealthy ? steady : simulation.varyIds(tuning),
+                isHealthy,
+                false,
+                () -> simulation.injectFaults(LOCKING_MILLIS));
     }
 
     /** Runs a seed in which clients call rate limits, with right clocks and the faults of a run with locks. */
@@ -333,7 +345,7 @@ final class Simulation {
         SimSettings settings = settings(seed).conditional();
         List<Fault> faults = Fault.draw(random, settings, LOCKING_MILLIS, LOCK_FAULT_COUNT, LOCK_FAULTS);
         Simulation simulation = new Simulation(seed, settings, faults, Upgrade.completed(settings), log);
-        simulation.startVoters(tuning);
+        simulation.startVoters(simulation.varyIds(tuning));
         RateLimitWorkload limits = new RateLimitWorkload(simulation.cluster, random);
         limits.start(LOCKING_MILLIS);
         simulation.injectFaults(LOCKING_MILLIS);

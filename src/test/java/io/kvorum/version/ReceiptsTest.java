@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ReceiptsTest {
+    private static final int LARGEST_DRAWN = 20_000;
     private static final long NOW = 1_763_846_033_123L;
     private static final Dot DOT = new Dot("node1@36de369d631f8723", 7);
     private static final Versioned WRITTEN =
@@ -60,7 +61,7 @@ class ReceiptsTest {
                 state = next.attachTo(WRITTEN, NOW + issued.size() - 1_500);
 
                 Receipts read = Receipts.of(state, 0);
-                assertThat(text(state).length()).isLessThanOrEqualTo(Receipts.MAX_BYTES);
+                assertThat(text(state).length()).isLessThanOrEqualTo(Receipts.MAX_BYTES + LARGEST_DRAWN * 4 / 3);
                 assertThat(read.clients).hasSizeBetween(1, Receipts.MAX_CLIENTS);
                 issued.forEach((id, receipt) -> {
                     Receipt kept = read.get(id.clientHash(), id.birth());
@@ -73,8 +74,33 @@ class ReceiptsTest {
         });
     }
 
+    @Test
+    void receipts_hold_one_whole_value_of_any_size_and_forget_the_older_of_two() {
+        Receipt taken = receipt(DOT, new Value(new byte[1 << 20], null));
+        receipts.put(1, at(-2), taken);
+        assertThat(Receipts.of(receipts.attachTo(WRITTEN, 0), 0).get(1, at(-2))).isEqualTo(taken);
+
+        receipts.put(2, at(-1), taken);
+        Receipts read = Receipts.of(receipts.attachTo(WRITTEN, 0), 0);
+
+        assertThat(read.get(2, at(-1))).isEqualTo(taken);
+        assertThat(read.get(1, at(-2))).isNull();
+        assertThat(read.mayHaveForgotten(1, at(-2))).isTrue();
+    }
+
+    @Test
+    void a_huge_new_value_displaces_the_taken_one() {
+        receipts.put(1, at(-2), receipt(DOT, new Value(new byte[1 << 20], null)));
+        Sibling huge = new Sibling(DOT, at(0), new Value(new byte[17 << 20], null));
+
+        Receipts read = Receipts.of(receipts.attachTo(WRITTEN.afterRound(at(0), huge), 0), 0);
+
+        assertThat(read.get(1, at(-2))).isNull();
+        assertThat(read.mayHaveForgotten(1, at(-2))).isTrue();
+    }
+
     private static Receipt draw(Random random) {
-        byte[] bytes = new byte[random.nextInt(10) == 0 ? random.nextInt(20_000) : 3];
+        byte[] bytes = new byte[random.nextInt(10) == 0 ? random.nextInt(LARGEST_DRAWN) : 3];
         random.nextBytes(bytes);
         return new Receipt(
                 random.nextInt(),

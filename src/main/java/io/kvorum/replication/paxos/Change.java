@@ -3,6 +3,7 @@ package io.kvorum.replication.paxos;
 import io.kvorum.request.Waits;
 import io.kvorum.version.Dot;
 import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Receipts;
 import io.kvorum.version.ReservedKeys;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
@@ -21,16 +22,11 @@ interface Change {
         return Future.succeededFuture();
     }
 
-    /**
-     * The state that a round proposes.
-     *
-     * @param found the merged states in the promises of a majority
-     * @param floorMillis the highest promise floor of that majority
-     */
-    Versioned next(Versioned found, HybridTimestamp ballot, long nowMillis, long floorMillis);
+    /** The state that a round proposes, without its receipts. */
+    Versioned next(Round round);
 
-    /** Whether {@link #next} writes the key's receipts itself. A competing round cannot make the outcome of such a change unknown. */
-    default boolean hasReceipts() {
+    /** Whether its writes have ids. A competing round cannot make the outcome of such a change unknown. */
+    default boolean hasIds() {
         return false;
     }
 
@@ -39,7 +35,7 @@ interface Change {
         return false;
     }
 
-    /** Whether several writes with ids share the round. */
+    /** Whether several writes share the round. */
     default boolean isShared() {
         return false;
     }
@@ -56,9 +52,25 @@ interface Change {
     /** Whether a client is told of a successful write once this state is chosen. W replicas must hold it then. */
     boolean standsIn(Versioned state);
 
-    /** The state with this last write, or with a tombstone if that is null, under the round's ballot. */
-    static Versioned keeping(Versioned found, Sibling last, HybridTimestamp ballot) {
-        return found.afterRound(ballot, last == null ? new Sibling(Dot.NONE, ballot, null) : last);
+    /**
+     * What a round has learned from the promises of a majority.
+     *
+     * @param found their merged states
+     * @param receipts those of that state, which the round changes and writes again
+     * @param floorMillis their highest promise floor
+     * @param keepMillis how long a receipt is kept
+     */
+    record Round(
+            Versioned found,
+            Receipts receipts,
+            HybridTimestamp ballot,
+            long nowMillis,
+            long floorMillis,
+            long keepMillis) {
+        /** The state with this last write, or with a tombstone if that is null, under the round's ballot. */
+        Versioned keeping(Sibling last) {
+            return found.afterRound(ballot, last == null ? new Sibling(Dot.NONE, ballot, null) : last);
+        }
     }
 
     /** The change of a read. Its round proposes the state that it found, with a tombstone in place of an expired value. */
@@ -69,8 +81,8 @@ interface Change {
         }
 
         @Override
-        public Versioned next(Versioned found, HybridTimestamp ballot, long nowMillis, long floorMillis) {
-            return keeping(found, found.shownAt(nowMillis).last(), ballot);
+        public Versioned next(Round round) {
+            return round.keeping(round.found().shownAt(round.nowMillis()).last());
         }
 
         @Override

@@ -23,8 +23,8 @@ import java.util.Objects;
 
 /** Puts the outcome of a write into a {@link Receipt}, and answers the write from one. Every attempt is answered this way. Pure. */
 final class ReceiptAnswers {
-    /** Larger values are not stored twice. */
-    static final int LARGEST_VALUE = 32 * 1024;
+    /** A larger value that the key still holds is not stored twice. */
+    private static final int LARGEST_COPY = 32 * 1024;
 
     /** Stands for a value that the response does not show. */
     private static final Value NOT_SHOWN = new Value(new byte[0], null);
@@ -84,9 +84,10 @@ final class ReceiptAnswers {
                 showsNumber ? found.value() : null);
     }
 
-    /** What the key keeps of a receipt. A taken value is worth its space only if a repeat can come and ask for it. */
-    static Receipt stored(Receipt whole, boolean mayBeRepeated) {
-        return whole.value() == null || (mayBeRepeated && whole.value().bytes().length <= LARGEST_VALUE)
+    /** What the key keeps of a receipt. Its value is worth the space only if a repeat can come and ask for it. */
+    static Receipt stored(WriteRequest request, Receipt whole, boolean mayBeRepeated) {
+        return whole.value() == null
+                        || (mayBeRepeated && (request.isTake() || whole.value().bytes().length <= LARGEST_COPY))
                 ? whole
                 : new Receipt(
                         whole.checksum(), whole.applied(), whole.timestamp(), whole.dot(), whole.expiresMillis(), null);
@@ -129,7 +130,7 @@ final class ReceiptAnswers {
         throw new KvorumException(
                 FailureCode.OUTCOME_UNKNOWN,
                 "This write was already applied. Its response cannot be replayed, because responses are not kept for"
-                        + " values larger than " + LARGEST_VALUE
+                        + " values larger than " + LARGEST_COPY
                         + " bytes. Do not retry; read the key to get its current value",
                 Map.of(Attempt.REPEATABLE, false));
     }

@@ -54,6 +54,9 @@ public final class RetryableWrite {
     /** Whether a round has refused it with a receipt, so that none of its attempts applies. */
     private boolean hasVerdict;
 
+    /** Whether the next attempt keeps the id although none is in doubt. A node may have refused only a proxy's copy of an applied one. */
+    private boolean keepsId;
+
     private boolean ended;
     private int refusedIds;
     private long minWindowMillis = MIN_WINDOW_MILLIS;
@@ -137,7 +140,7 @@ public final class RetryableWrite {
             ids.pass(notBefore);
         }
         synchronized (ids) {
-            if (doubtful == 0) {
+            if (doubtful == 0 && !keepsId) {
                 id = refusedIds >= MAX_REFUSED_IDS || !ids.knowsTime() ? null : ids.newId();
                 calls.setBirth(call, id == null ? null : id.birth());
             }
@@ -230,6 +233,7 @@ public final class RetryableWrite {
             return id != null && repeatable ? Next.RETRY : Next.UNKNOWN;
         }
         awaited = false;
+        keepsId = !plain && id != null && code.retryable() && code != FailureCode.ID_TOO_OLD;
         if (id != null && (code == FailureCode.ID_TOO_OLD || code == FailureCode.CLOCK_SKEW)) {
             widenWindow();
             return ++refusedIds <= MAX_REFUSED_IDS ? Next.RESEND : Next.RETRY;

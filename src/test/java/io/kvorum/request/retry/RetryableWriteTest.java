@@ -62,6 +62,18 @@ class RetryableWriteTest {
     }
 
     @Test
+    void a_round_keeps_its_id_through_a_refusal_until_the_id_itself_is_refused() {
+        RetryableWrite add = ids.begin("k", ROUND);
+        Attempt refused = send(add);
+
+        add.failed(FailureCode.OVERLOADED, true);
+        assertThat(send(add)).isEqualTo(refused);
+        add.failed(FailureCode.ID_TOO_OLD, true);
+
+        assertThat(send(add).id().birth()).isGreaterThan(refused.id().birth());
+    }
+
+    @Test
     void only_the_latest_attempt_ends_a_plain_write() {
         assertThat(ids.begin("k", PUT).acceptsEarlierSuccess()).isFalse();
         assertThat(ids.begin("k", ROUND).acceptsEarlierSuccess()).isTrue();

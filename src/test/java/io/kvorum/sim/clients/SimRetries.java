@@ -137,6 +137,17 @@ final class SimRetries {
                                 () -> sendAndDropResponse(node, fields));
             } else if (faultDraw == 1) {
                 sendAndDropResponse(node, fields);
+            } else if (isProxied()) {
+                cluster.proxy()
+                        .send(
+                                node,
+                                target -> Future.future(passed -> client.call(target, attempt(fields), response -> {
+                                    Future<WriteAnswer> heard = response != null ? response : unknown();
+                                    requireAppliedOnce(heard);
+                                    passed.handle(heard);
+                                })))
+                        .onComplete(
+                                response -> onAttemptResponse(node, number, fields, (Future<WriteAnswer>) response));
             } else {
                 client.call(node, attempt(fields), response -> onAttemptResponse(node, number, fields, response));
             }
@@ -148,6 +159,10 @@ final class SimRetries {
                     }
                 });
             }
+        }
+
+        private boolean isProxied() {
+            return cluster.proxy() != null && request.needsPaxos();
         }
 
         /** Builds an attempt with a fresh deadline, because a node starts the timeout when it reads the request. */
@@ -241,7 +256,7 @@ final class SimRetries {
             completed = true;
             awaitedAttempt = 0;
             write.end();
-            onResponse.accept(node, response);
+            onResponse.accept(node, isProxied() ? SimProxy.afterLastAttempt(response) : response);
         }
     }
 }

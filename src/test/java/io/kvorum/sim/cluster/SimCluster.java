@@ -18,6 +18,7 @@ import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.RepairMode;
 import io.kvorum.replication.purge.PurgeRequest;
+import io.kvorum.sim.clients.SimProxy;
 import io.kvorum.sim.runtime.SimClock;
 import io.kvorum.sim.runtime.SimNetwork;
 import io.kvorum.sim.runtime.SimTime;
@@ -106,6 +107,7 @@ public final class SimCluster implements SimWire.WireSpy {
     private boolean isFaultFree;
 
     private Tuning tuning = Tuning.NONE;
+    private SimProxy proxy;
     private long tickMillis = NodeTimers.DEFAULT.tickMillis();
     /** Receives the event log, or is null if logging is off. */
     private final Consumer<String> log;
@@ -218,6 +220,16 @@ public final class SimCluster implements SimWire.WireSpy {
 
     public Tuning tuning() {
         return tuning;
+    }
+
+    /** Lets the writes with ids that need a round pass through this proxy. */
+    public void putBehind(SimProxy repeating) {
+        proxy = repeating;
+    }
+
+    /** Null unless clients reach the nodes through a proxy. */
+    public SimProxy proxy() {
+        return proxy;
     }
 
     /** Sets the tuning, which each node picks up at its next start. */

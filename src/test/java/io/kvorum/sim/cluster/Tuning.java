@@ -29,6 +29,8 @@ import java.util.Random;
  * <p>In tuned runs, half of the writes have ids, with duplicated attempts, lost responses and attempts up to 16 seconds late
  * ({@code SimRetries}), and forwarding nodes retry writes. Each attempt of a plain write may apply, but never after a take. No retry may
  * win over a later write of its client ({@code RetryOrderChecker}). The clients of conditional writes overlap their calls to exercise this.
+ * In the simulations of conditional writes, locks and rate limits, one tuned seed in five has no ids, neither of clients nor of nodes.
+ * Two in five have a proxy that repeats attempts ({@code SimProxy}).
  *
  * <p>One seed in thirteen has a quota, whose counter is checked against a recount. In the purge simulation such seeds run at the highest
  * level, so that the quota can start early purges.
@@ -64,7 +66,8 @@ public record Tuning(
             BusyThresholds.DEFAULT.reads(),
             BusyThresholds.DEFAULT.sections(),
             Integer.MAX_VALUE,
-            BusyThresholds.DEFAULT.maxBacklogBytes());
+            BusyThresholds.DEFAULT.maxBacklogBytes(),
+            true);
     /** No tuning: nodes have one loop, the memory engine and ample memory. */
     public static final Tuning NONE = new Tuning(TIMEOUTS_ONLY, 0, AMPLE_MEMORY, 0, ScanLimits.DEFAULT);
 
@@ -147,9 +150,16 @@ public record Tuning(
 
     /** Returns a copy in which a node can hold about four hints, and as many items queued for unresponsive peers. */
     public Tuning withSmallBacklog() {
-        BusyThresholds small =
-                new BusyThresholds(busy.writes(), busy.reads(), busy.sections(), busy.silenceMillis(), BACKLOG_BYTES);
+        BusyThresholds small = new BusyThresholds(
+                busy.writes(), busy.reads(), busy.sections(), busy.silenceMillis(), BACKLOG_BYTES, busy.assignsIds());
         return new Tuning(small, frontLoops, memory, diskPercent, scans, quotaBytes, scrubs);
+    }
+
+    /** Returns a copy in which neither clients nor nodes give writes ids. */
+    public Tuning withoutIds() {
+        BusyThresholds noIds = new BusyThresholds(
+                busy.writes(), busy.reads(), busy.sections(), busy.silenceMillis(), busy.maxBacklogBytes(), false);
+        return new Tuning(noIds, frontLoops, memory, diskPercent, scans, quotaBytes, scrubs);
     }
 
     private static MemorySettings small(long heapBytes, long slabsOffHeap) {
@@ -186,7 +196,7 @@ public record Tuning(
 
     /** Whether clients retry writes, and forwarding nodes retry plain ones. */
     public boolean retriesWrites() {
-        return !equals(NONE);
+        return !equals(NONE) && busy.assignsIds();
     }
 
     KvorumConfig configured(KvorumConfig base) {

@@ -1,12 +1,17 @@
 package io.kvorum.sim.expiry;
 
 import static io.kvorum.testing.Futures.assertFailed;
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.port.Heap;
+import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
+import io.kvorum.request.WriteAnswer;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.table.MemorySettings;
+import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.WriteId;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +42,24 @@ class FullHeapSchedulesTest {
         script.advanceSeconds(1);
         for (int i = 0; i < 240; i++) {
             script.put("k" + i, VALUE);
+        }
+    }
+
+    @Test
+    void full_node_serves_a_large_take_and_its_repeat() {
+        PurgeScript script = new PurgeScript(EngineType.MEMORY, new MemorySettings(30_000, 1 << 20, 0, 0, 2_048), "{}");
+        String large = "x".repeat(40_000);
+        script.put("upload", large);
+        assertThat(assertFailed(script.tryWrite(script.a, "new", large, RequestOptions.NONE)))
+                .hasMessageContaining("limit");
+        HybridTimestamp birth =
+                HybridTimestamp.ofMillis(script.a.process().clock().fastestMillis());
+        RequestOptions take =
+                RequestOptions.NONE.with(RequestFields.TAKE, true).with(RequestFields.ID, new WriteId(birth, "shop"));
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            WriteAnswer taken = assertSucceeded(script.tryWrite(script.a, "upload", null, take));
+            assertThat(taken.versioned().last().value().asText()).isEqualTo(large);
         }
     }
 }

@@ -21,6 +21,7 @@ import io.kvorum.request.retry.RetryableWrite;
 import io.kvorum.request.retry.RetryableWrite.Next;
 import io.kvorum.request.retry.WriteIds;
 import io.kvorum.request.retry.WriteKind;
+import io.kvorum.sim.clients.SimProxy;
 import io.kvorum.sim.cluster.SimCluster;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
@@ -214,7 +215,8 @@ final class LockClient {
     }
 
     private Future<WriteAnswer> write(Sender sender) {
-        if (terms.style() == Style.QUEUES_WITHOUT_IDS) {
+        if (terms.style() == Style.QUEUES_WITHOUT_IDS
+                || !cluster.tuning().busy().assignsIds()) {
             return sender.send(nodes.get(), RequestOptions.NONE).onFailure(this::heard);
         }
         RetryableWrite write = ids.begin(KEY, new WriteKind(false, false, null));
@@ -226,7 +228,11 @@ final class LockClient {
         if (node.isUp()) {
             ids.hear(node.process().clock().fastestMillis(), now());
         }
-        return sender.send(node, write.nextAttempt(0)).transform(response -> {
+        RequestOptions fields = write.nextAttempt(0);
+        SimProxy proxy = cluster.proxy();
+        Future<WriteAnswer> sent =
+                proxy == null ? sender.send(node, fields) : proxy.send(node, target -> sender.send(target, fields));
+        return sent.transform(response -> {
             if (response.succeeded()) {
                 write.succeeded(response.result().timestamp(), null);
                 return Future.succeededFuture(response.result());

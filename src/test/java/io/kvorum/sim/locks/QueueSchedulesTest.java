@@ -10,6 +10,7 @@ import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
+import io.kvorum.sim.clients.SimProxy;
 import io.kvorum.sim.cluster.SimBuild;
 import io.kvorum.sim.cluster.SimCluster;
 import io.kvorum.sim.cluster.SimNode;
@@ -405,5 +406,17 @@ class QueueSchedulesTest {
         advance(QueuePlace.LONGEST_WAIT_MILLIS);
 
         assertSucceeded(awaited(holder.release(held)));
+    }
+
+    @Test
+    void copy_of_a_granted_insert_gets_the_grant_instead_of_waiting_for_its_own_lease() {
+        cluster.putBehind(new SimProxy(cluster, 1));
+        List<Long> waits = loop(client(0), STEP_MILLIS);
+        loop(client(1), STEP_MILLIS);
+
+        await(() -> waits.size() >= 12, 10 * PATIENT);
+
+        cluster.coverage().requireAll(SimProxy.REPEATED);
+        assertThat(waits).allMatch(millis -> millis < LEASE_MILLIS);
     }
 }

@@ -23,12 +23,16 @@ import org.junit.jupiter.api.Test;
 class AddSchedulesTest {
     private static final long SHORT_TIMEOUT_MILLIS = 200;
 
-    private final PaxosScript script = new PaxosScript();
+    private final PaxosScript script = hasIds() ? new PaxosScript().withIds() : new PaxosScript();
     private final SimNode a = script.replica(0);
     private final SimNode b = script.replica(1);
     private final SimNode c = script.replica(2);
     private final SimNode x = script.coordinator(0);
     private final SimNode y = script.coordinator(1);
+
+    boolean hasIds() {
+        return false;
+    }
 
     @BeforeEach
     void putTen() {
@@ -123,7 +127,7 @@ class AddSchedulesTest {
 
         accepts.release();
 
-        assertThat(add.awaitResult()).isEqualTo(RegisterResult.UNKNOWN);
+        assertThat(outcomeAndValue(add)).isEqualTo(hasIds() ? "WRITTEN 11" : "UNKNOWN null");
         assertThat(currentValue()).isEqualTo("16");
     }
 

@@ -12,6 +12,7 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.paxos.PaxosMessage.Accept;
 import io.kvorum.paxos.Vote;
 import io.kvorum.peer.Wire;
+import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.sim.cluster.SimBuild;
 import io.kvorum.sim.cluster.SimCluster;
@@ -19,8 +20,10 @@ import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.cluster.Tuning;
 import io.kvorum.sim.faults.FaultInjector;
+import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
 import io.kvorum.version.Versioned;
+import io.kvorum.version.WriteId;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -28,6 +31,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 
@@ -170,6 +174,19 @@ public final class PaxosScript {
                 .filter(node -> !replicas.contains(node))
                 .toList();
         advance(WARM_UP_MILLIS);
+    }
+
+    /** Makes each later conditional write, add and take the first attempt of a client with ids. */
+    PaxosScript withIds() {
+        AtomicInteger clients = new AtomicInteger();
+        client.identifyRounds(node -> RequestOptions.NONE
+                .with(
+                        RequestFields.ID,
+                        new WriteId(
+                                HybridTimestamp.ofMillis(node.process().clock().wallMillis() - 1),
+                                "client" + clients.incrementAndGet()))
+                .with(RequestFields.FIRST, true));
+        return this;
     }
 
     private boolean intercept(String from, Wire.Call call, Runnable send) {

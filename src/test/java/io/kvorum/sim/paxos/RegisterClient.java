@@ -31,6 +31,7 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -41,6 +42,7 @@ import java.util.function.Function;
 public final class RegisterClient {
     private final SimCluster cluster;
     private final SimClient client;
+    private Function<SimNode, RequestOptions> attemptOfRound = node -> RequestOptions.NONE;
 
     public RegisterClient(SimCluster cluster, Random random) {
         this.cluster = cluster;
@@ -106,6 +108,11 @@ public final class RegisterClient {
         return this;
     }
 
+    /** Adds these fields to each write that needs a round. Like a client, it sends the write without them if its id is refused. */
+    void identifyRounds(Function<SimNode, RequestOptions> attempt) {
+        attemptOfRound = attempt;
+    }
+
     /** Sends one attempt of a write with extra options, such as its id. */
     void attempt(
             SimNode node,
@@ -120,10 +127,18 @@ public final class RegisterClient {
 
     private void send(
             SimNode node, RegisterOperation operation, WriteRequest request, Consumer<RegisterResult> onResult) {
-        client.send(
-                node,
-                request,
-                (last, response) -> onResult.accept(toResult(response, done -> writeResult(operation, done))));
+        RequestOptions attempt = request.needsPaxos() ? attemptOfRound.apply(node) : RequestOptions.NONE;
+        BiConsumer<SimNode, Future<WriteAnswer>> end =
+                (last, response) -> onResult.accept(toResult(response, done -> writeResult(operation, done)));
+        client.send(node, request.withOptions(request.options().and(attempt)), (last, response) -> {
+            if (attempt.contains(RequestFields.ID)
+                    && response != null
+                    && ReplicaFailures.is(response.cause(), FailureCode.ID_TOO_OLD)) {
+                client.send(node, request, end);
+            } else {
+                end.accept(last, response);
+            }
+        });
     }
 
     private BusMessage<ReadAnswer> readMessage(String key, RegisterOperation operation, boolean noForwarding) {

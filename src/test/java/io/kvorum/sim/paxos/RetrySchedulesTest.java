@@ -104,6 +104,33 @@ class RetrySchedulesTest {
     }
 
     @Test
+    void copy_of_a_first_attempt_gets_the_result_of_its_original() {
+        List<RegisterOperation> operations =
+                List.of(RegisterOperation.create("5"), RegisterOperation.add(2, 7), RegisterOperation.TAKE);
+        for (RegisterOperation operation : operations) {
+            RequestOptions attempt = firstAttempt(id("shop"));
+            RegisterResult original = send(x, operation, attempt);
+
+            assertThat(original.isWritten()).isTrue();
+            assertThat(send(b, operation, attempt)).isEqualTo(original);
+        }
+    }
+
+    @Test
+    void copy_of_a_first_attempt_is_not_refused_by_a_node_whose_clock_is_behind() {
+        x.clock().setOffset(1_500);
+        RequestOptions attempt = firstAttempt(id("shop", 1_500));
+        RegisterResult original =
+                script.attempt(x, RegisterOperation.add(1), attempt).awaitResult();
+        x.clock().setOffset(0);
+        assertThat(send(y, RegisterOperation.add(1), firstAttempt(id("other", 1_400))))
+                .isEqualTo(RegisterResult.NOTHING);
+
+        assertThat(send(y, RegisterOperation.add(1), attempt)).isEqualTo(original);
+        assertThat(original.value()).isEqualTo("1");
+    }
+
+    @Test
     void duplicates_that_share_a_round_are_applied_once() {
         Hold accepts = script.hold(Calls.ACCEPTS, x, a, b, c);
         script.submit(x, RegisterOperation.create("10"));

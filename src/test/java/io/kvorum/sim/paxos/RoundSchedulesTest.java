@@ -39,9 +39,13 @@ class RoundSchedulesTest {
     private SimNode x;
     private SimNode y;
 
+    boolean hasIds() {
+        return false;
+    }
+
     @BeforeEach
     void startCluster() {
-        script = new PaxosScript();
+        script = hasIds() ? new PaxosScript().withIds() : new PaxosScript();
         a = script.replica(0);
         b = script.replica(1);
         c = script.replica(2);
@@ -148,7 +152,8 @@ class RoundSchedulesTest {
         assertThat(script.call(y, RegisterOperation.remove(seen.etag())).isWritten())
                 .isTrue();
 
-        assertThat(create.finish()).isEqualTo(RegisterResult.UNKNOWN);
+        assertThat(create.finish().outcome())
+                .isEqualTo(hasIds() ? RegisterResult.Outcome.WRITTEN : RegisterResult.Outcome.UNKNOWN);
         assertEveryMajorityReads(null);
     }
 
