@@ -14,6 +14,7 @@ const ERRORS = [
   'InProgressError',
   'KvorumError',
   'LockHeldError',
+  'LockLostError',
   'RejectedError',
   'ResultNotStoredError',
   'SiblingsError',
@@ -31,6 +32,7 @@ const MEMBERS = {
     'delete',
     'expire',
     'add',
+    'rateLimit',
     'take',
     'update',
     'batch',
@@ -40,12 +42,22 @@ const MEMBERS = {
     'mirror',
     'lock',
     'tryLock',
+    'attachLock',
     'withLock',
     'once',
     'close',
     Symbol.asyncDispose,
   ],
-  FencedLock: ['token', 'signal', 'isHeld', 'lost', 'close', 'closeNow', Symbol.asyncDispose],
+  FencedLock: [
+    'token',
+    'signal',
+    'isHeld',
+    'lost',
+    'close',
+    'closeNow',
+    'detach',
+    Symbol.asyncDispose,
+  ],
   Mirror: [
     'get',
     'getEntry',
@@ -90,7 +102,7 @@ for (const [host, exported] of Object.entries({
         [],
       );
     }
-    for (const name of ['get', 'put', 'delete', 'expire', 'add', 'take']) {
+    for (const name of ['get', 'put', 'delete', 'expire', 'add', 'rateLimit', 'take']) {
       assert.equal(typeof exported.Operation[name], 'function');
     }
   });
@@ -204,11 +216,21 @@ test('results keep their members and types', async (t) => {
   assert.equal(typeof sum === 'bigint' ? sum.toString() : sum, value);
 });
 
+test('a rate limit keeps its options and its decision', async (t) => {
+  const node = await mock(t, problem(412, 'precondition_failed', { remaining: 1, retryAfterMs: 7 }));
+  /** @type {kvorum.RateLimitOptions} */
+  const limit = { rate: 5, per: 60_000, burst: 9, cost: 2, w: 'all' };
+  /** @type {kvorum.RateLimitDecision} */
+  const decision = await connect(t, [node]).rateLimit('k', { ...limit, ...CALL });
+  assertHas(decision, { allowed: false, remaining: 1, retryAfter: 7 });
+  assertHas(node.items[0], { op: 'patch', ...limit, per: '60000ms' });
+});
+
 test('lists keep their options', async (t) => {
   const node = await mock(t);
   const kv = connect(t, [node], { fetch: async (url) => Response.json({ keys: [{ key: url }] }) });
   /** @type {kvorum.ListOptions} */
-  const options = { after: 'ab', ...CALL };
+  const options = { after: 'ab', readableOnly: true, ...CALL };
   assert.match((await kv.keys('a', options).next()).value, /prefix=a&.*values=false&after=ab$/);
   assert.match((await kv.entries().next()).value.key, /prefix=&.*values=true$/);
 });

@@ -11,7 +11,7 @@ from conftest import LONG, Mock, problem
 
 import kvorum
 
-DECLARATIONS = (Path(__file__).with_name("released") / "0.10.0.txt").read_text().splitlines()
+DECLARATIONS = (Path(__file__).with_name("released") / "0.11.0.txt").read_text().splitlines()
 DECLARATION = re.compile(r"(async )?(\w+)(?: extends (\w+)|\.(\w+)(?:\((.*)\))?)?")
 
 
