@@ -13,7 +13,8 @@ public enum Release {
     VERSION_0_7("26fd858", "0.7.0", 7),
     VERSION_0_8("c0eba14", "0.8.0", 7),
     VERSION_0_9("cb23314", "0.9.0", 8),
-    VERSION_0_10("71b25d8", "0.10.0", 8);
+    VERSION_0_10("71b25d8", "0.10.0", 8),
+    VERSION_0_11("4bd94df", "0.11.0", 9);
 
     /** The only release that runs beside this build. Of the others, only the stored files matter. */
     public static final Release LAST = values()[values().length - 1];
