@@ -273,9 +273,9 @@ class ArchitectureTest {
                 + "(node\\.([a-z]+\\.)?((Coordinator|Home|Request|Storage)(Service|Verticle)|OwnStorage)|peer\\.Peers"
                 + "|replication\\.(PaxosCoordinator|[a-z]+)|storage)\\..*");
         Pattern published = Pattern.compile(".*\\.(CoordinatorService\\.(members|peers|paxos|storage)"
-                + "|Members\\.(levels|startup)|LevelMonitor\\.(levels|isReached)|StartupGate\\.(isOver|requireOpen)"
+                + "|Members\\.(levels|startup)|LevelMonitor\\.levels|StartupGate\\.(isOver|requireOpen)"
                 + "|Peers\\.(settings|link|isLearning|reportsTopology|noteResponse)"
-                + "|PaxosCoordinator\\.(requirePossible|requireRateLimits)|OwnStorage\\.onFrontLoop)");
+                + "|PaxosCoordinator\\.requirePossible|OwnStorage\\.onFrontLoop)");
         noClasses()
                 .that()
                 .haveNameMatching(

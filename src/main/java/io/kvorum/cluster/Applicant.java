@@ -119,8 +119,6 @@ public record Applicant(boolean isEmpty, int n, boolean isNExplicit, String zone
     @Override
     public String toString() {
         return "empty=" + isEmpty + ",n=" + n + ",given=" + isNExplicit + ",zone=" + (zone == null ? "" : zone)
-                + (capacity == null ? "" : (capacity.isOnDisk() ? ",disk=" : ",memory=") + capacity.bytes())
-                // A member of 0.10.0 refuses some rejoins without this field.
-                + ",checks=true";
+                + (capacity == null ? "" : (capacity.isOnDisk() ? ",disk=" : ",memory=") + capacity.bytes());
     }
 }

@@ -39,7 +39,7 @@ public final class StatusProbe {
     public StatusProbe(Wire wire, PeerSettings settings) {
         this.wire = wire;
         this.settings = settings;
-        int build = Build.running(BuildVersion.read()).highest().number();
+        int build = Build.running(BuildVersion.read()).highest();
         this.levels = new SpokenLevels(build, build, 1, 1).toString();
     }
 

@@ -51,11 +51,6 @@ public final class DigestsCodec {
         return bytes.array();
     }
 
-    /** Decodes the digests of all whole sections. */
-    public static long[] decode(byte[] body) {
-        return decode(body, Sections.COUNT);
-    }
-
     /**
      * Decodes a response that should have {@code count} digests.
      *

@@ -28,7 +28,7 @@ public final class InternalHeaders {
     public static final String INCARNATION = "X-Kvorum-Life";
     /** The latest incarnation of the receiver that the sender knows. */
     public static final String KNOWS = "X-Kvorum-Knows";
-    /** The sender's {@link io.kvorum.cluster.Exclusions}; absent until a member has been excluded, which needs level 9. */
+    /** The sender's {@link io.kvorum.cluster.Exclusions}; absent until a member has been excluded. */
     public static final String EXCLUSIONS = "X-Kvorum-Exclusions";
 
     /** The sender's levels; see {@link io.kvorum.cluster.SpokenLevels}. Builds that know no levels omit this header. */

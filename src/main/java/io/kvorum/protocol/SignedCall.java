@@ -98,7 +98,7 @@ public record SignedCall(ClusterSecret secret, Stamp stamp, String body, String 
         for (String name : InternalHeaders.SIGNED) {
             line(text, headers.apply(name));
         }
-        // The last release does not know this header, and never meets it.
+        // The last release signs this header only if it is there.
         String exclusions = headers.apply(InternalHeaders.EXCLUSIONS);
         if (exclusions != null) {
             line(text, exclusions);

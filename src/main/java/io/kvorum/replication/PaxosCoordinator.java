@@ -17,9 +17,6 @@ public interface PaxosCoordinator {
     /** Throws a {@link KvorumException} with NEEDS_LWW if the cluster keeps siblings, which Paxos cannot order. */
     void requirePossible();
 
-    /** Throws a {@link KvorumException} with LEVEL_NOT_REACHED while some member would not understand a forwarded rate limit. Callable from any thread. */
-    void requireRateLimits();
-
     /** Writes if the request's conditions hold, on a majority and at least W replicas. */
     Future<WriteAnswer> write(WriteRequest request, PreferenceList replicas);
 

@@ -72,10 +72,6 @@ final class WritePath {
 
     /** Starts a write. If the client's timestamp is slightly ahead, first waits for the cluster's clock to catch up. */
     Future<WriteAnswer> write(WriteRequest request) {
-        // The node that forwarded the write may have learned of the level a moment before this one.
-        if (request.isRateLimit() && !request.forwarded()) {
-            paxos.requireRateLimits();
-        }
         Attempt attempt = request.attempt();
         if (attempt == null) {
             return admit(request);
@@ -110,9 +106,6 @@ final class WritePath {
             if ((attempt != null && aheadMillis(attempt) > CLOCK_ERROR_MILLIS) || quota.isNeeded(add)) {
                 return List.of();
             }
-        }
-        if (adds.stream().anyMatch(WriteRequest::isRateLimit)) {
-            paxos.requireRateLimits();
         }
         paxos.requirePossible();
         return paxos.writeTogether(

@@ -7,17 +7,16 @@ import java.util.Objects;
  * it can join.
  *
  * @param version the version to display, for example {@code 0.1.0}
- * @param highest the highest level that the build knows
+ * @param highest the number of the highest level that the build knows
  */
-public record Build(String version, Level highest) {
+public record Build(String version, int highest) {
     public Build {
         Objects.requireNonNull(version, "version");
-        Objects.requireNonNull(highest, "highest");
     }
 
     /** The build that this process runs. */
     public static Build running(String version) {
         Level[] levels = Level.values();
-        return new Build(version, levels[levels.length - 1]);
+        return new Build(version, levels[levels.length - 1].number());
     }
 }

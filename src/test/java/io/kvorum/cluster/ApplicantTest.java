@@ -99,7 +99,7 @@ class ApplicantTest {
     void the_capacity_follows_the_fields_that_earlier_builds_read() {
         Applicant sized = new Applicant(true, 3, false, "east", new Applicant.StorageCapacity(true, 1234));
 
-        assertThat(sized).hasToString("empty=true,n=3,given=false,zone=east,disk=1234,checks=true");
+        assertThat(sized).hasToString("empty=true,n=3,given=false,zone=east,disk=1234");
         assertThat(Applicant.parse(sized + ",later=1")).isEqualTo(sized);
     }
 }

@@ -95,7 +95,7 @@ class ConfigLoaderTest {
                  "http": {"host": "::1", "port": 9, "advertised": "kv:99", "idleTimeoutMs": 50000,
                           "transport": "jdk", "hosts": ["a", "b.c"], "origins": ["https://a:1"], "console": false},
                  "cluster": {"name": "c", "peers": [{"id": "a", "address": "a:1"}, {"id": "b", "address": "[::2]:2"}],
-                             "vnodes": 7, "join": "b:2", "maxLevel": 8, "founders": "majority"},
+                             "vnodes": 7, "join": "b:2", "maxLevel": 9, "founders": "majority"},
                  "quorum": {"n": 5, "w": 4, "r": 3, "timeoutMs": 5, "maxTimeoutMs": 6, "peerTimeoutMs": 4, "retryWrites": false},
                  "conflicts": "siblings", "repair": "blocking",
                  "storage": {"engine": "disk", "cacheBytes": 20000000, "quotas": {"a:": "5%", "b/": 6}, "memoryBytes": 30000000,

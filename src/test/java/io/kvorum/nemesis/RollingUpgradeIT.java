@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("released")
 @NeedsPosix
 class RollingUpgradeIT {
-    private static final int HIGHEST = Build.running("").highest().number();
+    private static final int HIGHEST = Build.running("").highest();
     private static final int CLIENTS = 3;
     private static final int CALLS_WHILE_DOWN = 80;
     /** So long that on a busy machine no deadline decides. */
@@ -81,14 +81,24 @@ class RollingUpgradeIT {
             aftermath.judge();
             checkAndAddKeys("risen: ", cluster);
 
-            LocalNode any = oneOf(cluster.nodes(), random);
-            any.stop();
-            any.install(released).start();
-            any.process().assertExitsWith(1);
-            assertThat(any.process().output())
-                    .containsPattern("identity.json has format " + HIGHEST + ", (but )?this version reads .*"
-                            + release.level() + "[:.] .*version");
+            if (HIGHEST > release.level()) {
+                assertCannotGoBack(oneOf(cluster.nodes(), random), release);
+            } else {
+                cluster.nodes().forEach(node -> node.install(released));
+                restartAll("back again", cluster, release.level(), random);
+                aftermath.judge();
+                checkAndAddKeys("back again: ", cluster);
+            }
         }
+    }
+
+    private static void assertCannotGoBack(LocalNode node, Release release) {
+        node.stop();
+        node.install(release.jar()).start();
+        node.process().assertExitsWith(1);
+        assertThat(node.process().output())
+                .containsPattern("identity.json has format " + HIGHEST + ", (but )?this version reads .*"
+                        + release.level() + "[:.] .*version");
     }
 
     /** Documents, ends and reserved keys, which the clients do not write, go from build to build too. */

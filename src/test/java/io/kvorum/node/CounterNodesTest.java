@@ -285,16 +285,6 @@ class CounterNodesTest {
     }
 
     @Test
-    void a_rate_limit_needs_level_9(@TempDir Path directory) {
-        try (TestNodes held = new TestNodes(directory).withLongTimeouts().with("cluster.maxLevel=8")) {
-            held.startWithoutAwaitingPeers("node1");
-            Http.Response refused = Http.patch(held.url("node1", "/kv/early?rate=1&per=1s"));
-            assertThat(refused.json().getString("code")).isEqualTo("level_not_reached");
-            assertThat(refused.json().getString("detail")).contains("level 9", "cluster.maxLevel");
-        }
-    }
-
-    @Test
     void exactly_one_taker_gets_the_value() {
         Http.put(url("token"), "secret");
         assertThat(race(12, client -> client.take("token")))

@@ -140,7 +140,7 @@ class ThreeNodesTest extends NodesTest {
                     "node9",
                     "X-Kvorum-Level",
                     "build=%1$d,speaks=%1$d,requires=%1$d,uses=%1$d"
-                            .formatted(Build.running("test").highest().number()));
+                            .formatted(Build.running("test").highest()));
             assertThat(answer.header("X-Kvorum-Life")).as(node).startsWith("1-");
         }
     }

@@ -19,7 +19,7 @@ class DigestsCodecTest {
     void digests_are_read_as_they_were_written() {
         long[] digests = new Random(1).longs(Sections.COUNT).toArray();
         byte[] body = DigestsCodec.encode(digests);
-        assertThat(DigestsCodec.decode(body)).isEqualTo(digests);
+        assertThat(DigestsCodec.decode(body, Sections.COUNT)).isEqualTo(digests);
         assertThat(body[0]).as("the highest byte of the first").isEqualTo((byte) (digests[0] >>> 56));
     }
 
@@ -44,13 +44,13 @@ class DigestsCodecTest {
 
     @Test
     void an_empty_body_says_nothing_yet() {
-        assertThat(DigestsCodec.decode(new byte[0])).isNull();
+        assertThat(DigestsCodec.decode(new byte[0], Sections.COUNT)).isNull();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, Long.BYTES * Sections.COUNT - 1, Long.BYTES * Sections.COUNT + 8})
     void a_body_of_another_length_is_refused(int length) {
-        assertThatThrownBy(() -> DigestsCodec.decode(new byte[length]))
+        assertThatThrownBy(() -> DigestsCodec.decode(new byte[length], Sections.COUNT))
                 .isInstanceOfSatisfying(KvorumException.class, refusal -> assertThat(refusal.code())
                         .isEqualTo(FailureCode.OUTCOME_UNKNOWN))
                 .hasMessageContaining("got " + length);

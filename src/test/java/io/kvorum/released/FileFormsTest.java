@@ -47,7 +47,7 @@ class FileFormsTest {
     @Test
     void a_node_keeps_the_files_that_the_released_build_looks_for() throws IOException {
         try (TestNodes nodes = new TestNodes(directory).withLongTimeouts()) {
-            nodes.with("cluster.maxLevel=8").start("node1");
+            nodes.start("node1");
             Path data = directory.resolve("node1");
             try (Stream<Path> files = Files.list(data)) {
                 assertThat(files.map(file -> file.getFileName().toString()))

@@ -68,7 +68,7 @@ class Level5FormsTest {
         return switch (form) {
             case "record" -> described(RecordCodec.decode(first.getBytes(UTF_8)));
             case "members" -> described(Topology.fromJson(first.getBytes(UTF_8)));
-            case "applicant" -> String.valueOf(Applicant.parse(text)).replace(",checks=true", "");
+            case "applicant" -> String.valueOf(Applicant.parse(text));
             case "ping" -> text(PingCodec.encode(PingCodec.decode(Buffer.buffer(text))));
             case "transfer" ->
                 PeerCalls.TRANSFER

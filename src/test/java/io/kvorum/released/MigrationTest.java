@@ -139,7 +139,8 @@ class MigrationTest {
                 Release.VERSION_0_2,
                 Release.VERSION_0_3,
                 Release.VERSION_0_5,
-                Release.VERSION_0_8);
+                Release.VERSION_0_8,
+                Release.VERSION_0_10);
     }
 
     private static FaultyDisk diskOf(Release release) throws IOException {
@@ -204,7 +205,7 @@ class MigrationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"VERSION_0_1", "VERSION_0_5"})
+    @ValueSource(strings = {"VERSION_0_1", "VERSION_0_5", "VERSION_0_10"})
     @Tag("medium")
     void a_disk_that_fills_up_at_any_write_delays_the_migration_and_says_so(Release release) throws IOException {
         Coverage coverage = new Coverage();
@@ -246,6 +247,19 @@ class MigrationTest {
 
         assertSucceeded(new Start(FaultyDisk.withFiles(disk.files()), "conflicts=lww").storage);
         assertMigratesWhole(Release.VERSION_0_1, disk);
+    }
+
+    /** Such a directory would have recorded {@code conflicts=siblings}, so its siblings are from before a change to lww. */
+    @Test
+    void a_directory_of_level_8_is_not_searched_for_siblings() throws IOException {
+        FaultyDisk disk = new FaultyDisk();
+        Start old = new Start(disk, SIBLINGS);
+        long now = old.time.clock().wallMillis();
+        old.ask(new StorageMessages.Merge(List.of(
+                Versions.first("cart", "node2@1", now, "apples"), Versions.first("cart", "node3@1", now, "pears"))));
+        old.ask(new StorageMessages.RaiseLevel(8));
+
+        assertSucceeded(new Start(disk.afterKill()).storage);
     }
 
     @ParameterizedTest

@@ -121,29 +121,6 @@ class MixedClusterIT {
     }
 
     @Test
-    @Tag("full")
-    void a_released_node_that_comes_late_to_a_new_cluster_is_told_what_to_install() {
-        try (LocalNodes cluster = keys.cluster(directory, 3, 0)) {
-            cluster.set("cluster.founders=majority");
-            cluster.node(1).install(today).start();
-            cluster.start(today, 2);
-            assertThat(cluster.api(1).put("session", "Ada", "?ttl=1h").status()).isEqualTo(200);
-
-            cluster.node(3).install(released).start();
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(cluster.node(3).process().output())
-                            .contains("Upgrade node3 to version " + BuildVersion.read() + " or later"));
-            assertThat(cluster.api(2).put("text", "Ada", "?w=all").status()).isNotEqualTo(200);
-            assertThat(cluster.api(2).get("session").value()).isEqualTo("Ada");
-
-            cluster.node(3).stop();
-            cluster.start(today, 3);
-            keys.write("of three: ", cluster.founders());
-            assertFoundByWayOfAll(keys, "of three: ", cluster.founders());
-        }
-    }
-
-    @Test
     void a_released_node_may_come_late_to_a_new_cluster_that_is_held_at_its_level() {
         try (LocalNodes cluster = keys.cluster(directory, 3, 0)) {
             cluster.set("cluster.founders=majority");
@@ -162,8 +139,8 @@ class MixedClusterIT {
     @Test
     void a_node_refuses_to_migrate_beside_a_member_of_a_lower_level_and_migrates_after_all_have_stopped() {
         try (LocalNodes cluster = keys.cluster(directory, 3, 0)) {
-            cluster.set("cluster.maxLevel=7").startFounders(released);
-            keys.write("at level 7: ", cluster.founders());
+            cluster.set("cluster.maxLevel=8").startFounders(released);
+            keys.write("at level 8: ", cluster.founders());
             LocalNode first = cluster.node(1);
             first.stop();
             first.unset("cluster.maxLevel");
@@ -171,17 +148,17 @@ class MixedClusterIT {
             first.install(today).start();
             first.process().assertExitsWith(1);
             assertThat(first.process().output())
-                    .contains("is running at protocol level 7", "Stop all nodes", "first upgrade to 0.10.0");
+                    .contains("is running at protocol level 8", "Stop all nodes", "first upgrade to 0.11.0");
             assertThat(directory.resolve(LocalNode.DATA).resolve("node1/identity.json"))
                     .content()
-                    .contains("\"format\":7");
+                    .contains("\"format\":8");
 
             cluster.node(2).stop();
             cluster.node(3).kill();
             cluster.all().forEach(node -> node.unset("cluster.maxLevel"));
             cluster.startFounders(today);
-            assertFoundByWayOfAll(keys, "at level 7: ", cluster.founders());
-            keys.assertConditionsHold("at level 7: ", cluster.api(1), cluster.api(3));
+            assertFoundByWayOfAll(keys, "at level 8: ", cluster.founders());
+            keys.assertConditionsHold("at level 8: ", cluster.api(1), cluster.api(3));
         }
     }
 

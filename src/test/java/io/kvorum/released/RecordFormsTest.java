@@ -3,6 +3,7 @@ package io.kvorum.released;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.testing.WholeSections;
 import io.kvorum.version.Dot;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.MalformedRecordException;
@@ -68,7 +69,7 @@ class RecordFormsTest {
         MemoryStore store = new MemoryStore();
         store.raise(release.level());
         store.merge(record);
-        long[] sections = store.engine().store().digests();
+        long[] sections = store.engine().store().digests(WholeSections.ALL);
         int section = 0;
         while (sections[section] == 0) {
             section++;

@@ -108,7 +108,7 @@ public final class StorageRig implements StorageListener {
         return new StorageSettings(
                 "node1",
                 "kvorum",
-                Build.running("0.1.0"),
+                new Build("0.1.0", Level.OLDEST.number() + 1),
                 () -> policy,
                 fsync,
                 100,
@@ -306,7 +306,7 @@ public final class StorageRig implements StorageListener {
         Promise<Void> raised = Promise.promise();
         int to = engine.metadata().level() < Level.OLDEST.number()
                 ? Level.OLDEST.number()
-                : settings.build().highest().number();
+                : settings.build().highest();
         engine.metadata().raise(to, failure -> raised.handle(outcomeOf(failure)));
         raised.future().onSuccess(unused -> journal.raised(to));
         runUntilIdle();

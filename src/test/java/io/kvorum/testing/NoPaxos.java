@@ -16,11 +16,6 @@ public final class NoPaxos implements PaxosCoordinator {
     }
 
     @Override
-    public void requireRateLimits() {
-        throw unexpected();
-    }
-
-    @Override
     public Future<WriteAnswer> write(WriteRequest request, PreferenceList replicas) {
         throw unexpected();
     }

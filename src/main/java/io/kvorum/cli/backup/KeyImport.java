@@ -104,10 +104,6 @@ public final class KeyImport {
     static void finish(ImportRun run, Mode mode, Items items, Progress progress) {
         progress.done();
         items.warnings().forEach(progress::warn);
-        if (run.reserved() > 0) {
-            progress.warn("reserved " + formatKeyCount(run.reserved()) + " with conditional writes, because some nodes"
-                    + " run 0.10.0. Reading or writing those keys requires a majority of replicas");
-        }
         if (run.refused() > 0) {
             throw new CliException(
                     Exit.ERROR,

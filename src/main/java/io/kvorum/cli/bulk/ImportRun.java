@@ -46,7 +46,6 @@ public final class ImportRun {
     private long existing;
     private long leases;
     private long deleted;
-    private long reserved;
     private long unfinished;
     private long incomplete;
     /** Null until a response has revealed it. */
@@ -144,11 +143,6 @@ public final class ImportRun {
         return deleted;
     }
 
-    /** The number of keys that took a conditional write only because a node does not know {@code absentSince}. */
-    public long reserved() {
-        return reserved;
-    }
-
     /** How many of the {@linkplain #existing existing} keys have only some of their siblings. */
     public long incomplete() {
         return incomplete;
@@ -207,10 +201,7 @@ public final class ImportRun {
         if (mode == Mode.DRY_RUN) {
             keys += missing(sent, outcomes).size();
         } else if (mode.undoesNothing()) {
-            List<Item.Entry> left = missing(undecided(sent, outcomes));
-            long before = keys;
-            create(left);
-            reserved += policy == ConflictPolicy.SIBLINGS ? 0 : keys - before;
+            create(missing(undecided(sent, outcomes)));
         } else {
             replace(judge(sent, outcomes, mode));
             if (sent.size() < batch.size()) {
@@ -245,7 +236,7 @@ public final class ImportRun {
                 countWritten(entry, 1);
             } else if (outcome.namesOneValue() && entry.puts().size() == 1) {
                 existing++;
-            } else if (outcome.is(FailureCode.PRECONDITION_FAILED) || outcome.rejects(ABSENT_SINCE)) {
+            } else if (outcome.is(FailureCode.PRECONDITION_FAILED)) {
                 undecided.add(entry);
             } else {
                 refuse(entry, outcome.reason());
@@ -321,8 +312,6 @@ public final class ImportRun {
             } else if (outcome.is(FailureCode.NEEDS_LWW)) {
                 policy = ConflictPolicy.SIBLINGS;
                 plain.add(missing.get(i));
-            } else if (outcome.is(FailureCode.LEVEL_NOT_REACHED)) {
-                throw new StoppedException(outcome.code(), outcome.detail());
             } else {
                 refuse(missing.get(i), outcome.reason());
             }

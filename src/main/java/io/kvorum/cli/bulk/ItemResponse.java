@@ -62,11 +62,6 @@ record ItemResponse(String code, String detail, int siblings, String json) {
         return RawJson.string(RawJson.textOfMember(json, "context"));
     }
 
-    /** Whether the node has rejected the request because of this field, as one does that does not know the field. */
-    boolean rejects(String field) {
-        return is(FailureCode.INVALID_REQUEST) && detail.contains(field);
-    }
-
     /** Whether a condition failed because the key has exactly one value. */
     boolean namesOneValue() {
         return is(FailureCode.PRECONDITION_FAILED) && RawJson.textOfMember(json, "etag") != null;

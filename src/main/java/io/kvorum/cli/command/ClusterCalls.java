@@ -184,7 +184,7 @@ public final class ClusterCalls implements Cluster, BackupPages {
         }
     }
 
-    /** A node of 0.10.0 does not tell its time, and a proxy may hide the route. This machine's clock then stands in. */
+    /** A proxy may hide the route that tells the time. This machine's clock then stands in. */
     @Override
     public long beganMillis() {
         if (beganMillis == 0) {

@@ -28,11 +28,6 @@ final class HomeLoopPaxos implements PaxosCoordinator {
     }
 
     @Override
-    public void requireRateLimits() {
-        paxos.requireRateLimits();
-    }
-
-    @Override
     public Future<WriteAnswer> write(WriteRequest request, PreferenceList replicas) {
         return home.ask(new FrontMessages.PaxosWrite(request, replicas));
     }

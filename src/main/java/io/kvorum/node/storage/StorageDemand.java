@@ -45,7 +45,6 @@ record StorageDemand(List<String> keys, long bytes) {
         }
         boolean scans = message instanceof StorageMessages.ListKeys
                 || message instanceof StorageMessages.FetchAdjacent
-                || message instanceof StorageMessages.GetDigests
                 || message instanceof StorageMessages.GetRangeDigests
                 || message instanceof StorageMessages.ScanBuckets
                 || message instanceof StorageMessages.NextExpired

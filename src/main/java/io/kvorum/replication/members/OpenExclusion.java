@@ -8,7 +8,6 @@ import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.version.ConflictPolicy;
-import io.kvorum.version.Level;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -73,8 +72,7 @@ public final class OpenExclusion {
     private boolean mayExclude() {
         Layout layout = members.membership().layout();
         QuorumSpec spec = layout.spec();
-        return members.levels().isReached(Level.EXCLUSIONS)
-                && settings.policy() == ConflictPolicy.LWW
+        return settings.policy() == ConflictPolicy.LWW
                 && settings.retention().isLimited()
                 && spec.n() >= 3
                 && spec.w() >= spec.majority()

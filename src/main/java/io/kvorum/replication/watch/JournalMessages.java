@@ -147,7 +147,6 @@ public final class JournalMessages {
      * A request for the next keys of a prefix that have a value at the caller's time.
      *
      * @param after null for the first page
-     * @param detail a wish, since members of 0.10.0 send only fingerprints
      */
     public record Sweep(String prefix, String after, long nowMillis, Detail detail) implements Request {
         public Sweep {

@@ -6,8 +6,8 @@ import io.kvorum.storage.metadata.Identity;
 import io.kvorum.storage.table.Selection;
 import io.kvorum.storage.table.Store;
 import io.kvorum.storage.table.Walk;
-import io.kvorum.version.Level;
 import io.kvorum.version.Record;
+import io.kvorum.version.StoredLevels;
 
 /**
  * Refuses an old data directory whose siblings would be dropped. Versions before 0.7.0 do not record
@@ -21,7 +21,7 @@ final class SiblingSearch {
     SiblingSearch(StorageSettings settings, Identity identityOrNull) {
         isNeeded = settings.conflicts().isAssumed()
                 && identityOrNull != null
-                && identityOrNull.level() < Level.OLDEST.number();
+                && identityOrNull.level() < StoredLevels.RECORDED_CONFLICTS;
     }
 
     void check(Record record) {

@@ -2,7 +2,6 @@ package io.kvorum.storage.table;
 
 import io.kvorum.request.Directory;
 import io.kvorum.ring.Buckets;
-import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Sections;
 import io.kvorum.storage.journal.Journal;
 import io.kvorum.version.ConflictPolicy;
@@ -66,11 +65,6 @@ public interface Store {
      * computed; each call does part of that work.
      */
     long[] digests(Buckets buckets);
-
-    /** Returns the {@link #digests(Buckets)} of all whole sections. */
-    default long[] digests() {
-        return digests(Sections.within(KeyRanges.ALL));
-    }
 
     /** Divides the digests at these {@link Sections#borders}. If they have changed, the digests are computed again. */
     void divideDigestsAt(List<Long> borders);

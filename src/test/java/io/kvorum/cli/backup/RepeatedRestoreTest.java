@@ -15,14 +15,12 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,8 +38,6 @@ class RepeatedRestoreTest extends CliTest {
     private TestNodes nodes;
     private String backup;
     /** What the proxy does to the body of each request. */
-    private UnaryOperator<String> rewrite = UnaryOperator.identity();
-
     @BeforeEach
     void prepare() {
         nodes = new TestNodes(directory.resolve("data"));
@@ -115,9 +111,7 @@ class RepeatedRestoreTest extends CliTest {
                             URI.create(url("")).getPort(),
                             request.method().name(),
                             request.uri(),
-                            body.length() == 0
-                                    ? null
-                                    : rewrite.apply(body.toString()).getBytes(StandardCharsets.UTF_8),
+                            body.length() == 0 ? null : body.getBytes(),
                             "Content-Type",
                             type,
                             "Accept",
@@ -135,24 +129,14 @@ class RepeatedRestoreTest extends CliTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "lww, --resume=false, false",
-        "lww, --resume, false",
-        "lww, --missing-only, false",
-        "siblings, --resume=false, false",
-        "lww, --resume=false, true",
-        "siblings, --resume=false, true"
-    })
+    @CsvSource({"lww, --resume=false", "lww, --resume", "lww, --missing-only", "siblings, --resume=false"})
     @Tag("medium")
-    void what_happens_to_a_key_before_the_restore_reaches_it_stays(String conflicts, String flag, boolean isOldNode)
-            throws IOException {
+    void what_happens_to_a_key_before_the_restore_reaches_it_stays(String conflicts, String flag) throws IOException {
         nodes.with("conflicts=" + conflicts).start(1);
         List<String> keys = List.of("changed", "deleted", "deleted-before", "expired", "missing");
         save(keys.stream().map(key -> entry(key, "old")).toList());
         put("deleted-before", "older");
         delete("deleted-before");
-        // A node of 0.10.0 rejects the field as it rejects any misspelt one.
-        rewrite = body -> isOldNode ? body.replace("absentSince", "absentSinceX") : body;
         Runnable application = () -> {
             put("changed", "new");
             delete("deleted");
@@ -164,12 +148,8 @@ class RepeatedRestoreTest extends CliTest {
         assertThat(keys).flatMap(this::values).containsExactly("new", "null", "old", "null", "old");
         assertThat(restored.out())
                 .isEqualTo("restored 2 keys, kept 1 already in the cluster, skipped 2 deleted during the restore\n");
-        boolean reserves = isOldNode && conflicts.equals("lww");
-        assertThat(restored.err().contains("reserved 2 keys")).isEqualTo(reserves);
-        assertThat(Http.get(nodes.url("node1", "/internal/fetch/missing"))
-                        .body()
-                        .contains("promised"))
-                .isEqualTo(reserves);
+        assertThat(Http.get(nodes.url("node1", "/internal/fetch/missing")).body())
+                .doesNotContain("promised");
     }
 
     @Test

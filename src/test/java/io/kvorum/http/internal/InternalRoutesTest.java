@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.CoordinatorMessages.CatchUp;
+import io.kvorum.bus.CoordinatorMessages.GetSharedDigests;
 import io.kvorum.bus.CoordinatorMessages.Hear;
 import io.kvorum.bus.CoordinatorMessages.HearLevels;
 import io.kvorum.bus.CoordinatorMessages.Learn;
 import io.kvorum.bus.StorageMessages.Fetch;
 import io.kvorum.bus.StorageMessages.Fetched;
 import io.kvorum.bus.StorageMessages.Found;
-import io.kvorum.bus.StorageMessages.GetDigests;
 import io.kvorum.bus.StorageMessages.Merge;
 import io.kvorum.bus.StorageMessages.MergeOfDeparted;
 import io.kvorum.bus.StorageMessages.MergeResults;
@@ -36,7 +36,6 @@ import io.kvorum.replication.purge.PurgeRequest;
 import io.kvorum.replication.purge.PurgeRequest.Tombstone;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
-import io.kvorum.ring.Sections;
 import io.kvorum.testing.RawHttp;
 import io.kvorum.testing.Requests;
 import io.kvorum.version.MalformedRecordException;
@@ -482,17 +481,19 @@ class InternalRoutesTest {
 
     @Test
     void digests_are_told_once_they_are_made() {
-        long[] digests = new long[Sections.COUNT];
-        digests[7] = 42;
-        api.storage = message -> Future.succeededFuture(message instanceof GetDigests ? digests : null);
-        RawHttp.Response told = api.send("GET", "/internal/digests", CLUSTER, "kvorum");
+        long[] digests = {42};
+        api.coordinator = message -> Future.succeededFuture(message instanceof GetSharedDigests ? digests : null);
+        RawHttp.Response told = askForDigests("kvorum");
         assertThat(told.status()).isEqualTo(200);
-        assertThat(DigestsCodec.decode(told.body())).isEqualTo(digests);
+        assertThat(told.body()).isEqualTo(DigestsCodec.encode(digests));
 
-        api.storage = message -> Future.succeededFuture(null);
-        assertThat(api.send("GET", "/internal/digests", CLUSTER, "kvorum").status())
-                .isEqualTo(204);
-        assertProblem(api.send("GET", "/internal/digests", CLUSTER, "x"), 403, "foreign_cluster");
+        api.coordinator = message -> Future.succeededFuture(null);
+        assertThat(askForDigests("kvorum").status()).isEqualTo(204);
+        assertProblem(askForDigests("x"), 403, "foreign_cluster");
+    }
+
+    private RawHttp.Response askForDigests(String cluster) {
+        return api.sendBody("POST", "/internal/digests", "{\"keys\":\"0-17\"}", CLUSTER, cluster);
     }
 
     @Test

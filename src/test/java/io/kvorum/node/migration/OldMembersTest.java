@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class OldMembersTest {
     private final ManualClock clock = new ManualClock();
-    private final OldMembers atLevel7 = new OldMembers(7, true, clock);
+    private final OldMembers atLevel8 = new OldMembers(8, true, clock);
 
     private static ProbeResult node(State state, int level) {
         return new ProbeResult("kv2:8080", state, "node2", null, null, level, "No response");
@@ -23,36 +23,36 @@ class OldMembersTest {
     @ParameterizedTest
     @EnumSource(names = {"MEMBER", "NEW"})
     void an_old_node_gets_five_seconds_from_when_it_is_first_seen_and_then_both_ways_to_upgrade_are_named(State state) {
-        List<ProbeResult> seen = List.of(node(state, 7));
+        List<ProbeResult> seen = List.of(node(state, 8));
         clock.advanceMillis(60_000);
-        assertThat(atLevel7.objection(seen, false)).containsInstanceOf(Wait.class);
+        assertThat(atLevel8.objection(seen, false)).containsInstanceOf(Wait.class);
 
         clock.advanceMillis(5_000);
 
-        assertThat(atLevel7.objection(seen, true)).get().isInstanceOfSatisfying(Refuse.class, refusal -> assertThat(
+        assertThat(atLevel8.objection(seen, true)).get().isInstanceOfSatisfying(Refuse.class, refusal -> assertThat(
                         refusal.why())
-                .contains("node2 at kv2:8080", "level 7", "Stop all nodes", "first upgrade to 0.10.0"));
+                .contains("node2 at kv2:8080", "level 8", "Stop all nodes", "first upgrade to 0.11.0"));
     }
 
     @Test
     void an_old_copy_is_migrated_if_a_member_has_risen() {
-        assertThat(atLevel7.objection(
-                        List.of(node(State.MEMBER, 7), node(State.UNKNOWN, 0), node(State.MEMBER, 8)), true))
+        assertThat(atLevel8.objection(
+                        List.of(node(State.MEMBER, 8), node(State.UNKNOWN, 0), node(State.MEMBER, 9)), true))
                 .isEmpty();
     }
 
     @Test
     void a_lone_survivor_is_migrated_and_so_are_nodes_that_start_together() {
-        assertThat(atLevel7.objection(List.of(node(State.NOBODY, 0), node(State.STARTING, 0)), true))
+        assertThat(atLevel8.objection(List.of(node(State.NOBODY, 0), node(State.STARTING, 0)), true))
                 .isEmpty();
     }
 
     @Test
     void a_member_that_accepts_the_connection_is_awaited_for_ever_and_an_unreachable_one_for_a_while() {
-        assertThat(atLevel7.objection(List.of(node(State.UNKNOWN, 0)), false)).containsInstanceOf(Wait.class);
-        assertThat(atLevel7.objection(List.of(node(State.UNREACHABLE, 0)), true))
+        assertThat(atLevel8.objection(List.of(node(State.UNKNOWN, 0)), false)).containsInstanceOf(Wait.class);
+        assertThat(atLevel8.objection(List.of(node(State.UNREACHABLE, 0)), true))
                 .containsInstanceOf(Wait.class);
-        assertThat(atLevel7.objection(List.of(node(State.UNREACHABLE, 0)), false))
+        assertThat(atLevel8.objection(List.of(node(State.UNREACHABLE, 0)), false))
                 .isEmpty();
     }
 
@@ -60,7 +60,7 @@ class OldMembersTest {
     void a_new_directory_waits_for_no_silent_seed_and_a_migrated_one_for_nobody() {
         assertThat(new OldMembers(1, false, clock).objection(List.of(node(State.UNKNOWN, 0)), true))
                 .isEmpty();
-        assertThat(new OldMembers(8, true, clock).objection(List.of(node(State.MEMBER, 7)), true))
+        assertThat(new OldMembers(9, true, clock).objection(List.of(node(State.MEMBER, 8)), true))
                 .isEmpty();
     }
 }

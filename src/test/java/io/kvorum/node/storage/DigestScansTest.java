@@ -11,6 +11,7 @@ import io.kvorum.storage.table.MemorySettings;
 import io.kvorum.storage.table.MemoryStore;
 import io.kvorum.testing.Versions;
 import io.kvorum.testing.VirtualTime;
+import io.kvorum.testing.WholeSections;
 import io.vertx.core.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,8 +41,9 @@ class DigestScansTest {
     void a_question_takes_several_slices_and_overlapping_ones_hash_no_record_twice() {
         BucketDigests begun = awaited(scans.next(SECTIONS));
         assertThat(begun.digests()).isNull();
-        assertThat(awaited(scans.advance(Runnable::run, store::digests))).isNull();
-        long[] expected = store.digests();
+        assertThat(awaited(scans.advance(Runnable::run, () -> store.digests(WholeSections.ALL))))
+                .isNull();
+        long[] expected = store.digests(WholeSections.ALL);
 
         Future<BucketDigests> first = scans.next(SECTIONS);
         BucketDigests finished = awaited(scans.next(new BucketDigests.Request(null, begun.scan() + 1)));

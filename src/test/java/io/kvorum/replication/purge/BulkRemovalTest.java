@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.StorageMessages.BeginBulkRemoval;
-import io.kvorum.bus.StorageMessages.GetDigests;
+import io.kvorum.bus.StorageMessages.GetRangeDigests;
 import io.kvorum.bus.StorageMessages.Look;
 import io.kvorum.bus.StorageMessages.Looked;
 import io.kvorum.bus.StorageMessages.Purge;
@@ -33,6 +33,7 @@ import io.kvorum.testing.SeededEntropy;
 import io.kvorum.testing.SimTables;
 import io.kvorum.testing.Versions;
 import io.kvorum.testing.VirtualTime;
+import io.kvorum.testing.WholeSections;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Level;
 import io.kvorum.version.Record;
@@ -156,7 +157,7 @@ class BulkRemovalTest {
         storage.setQuotas(List.of(new Quota("key", Long.MAX_VALUE, false)));
         for (int second = 0; second < 3; second++) {
             time.advance(1_000);
-            ask(new GetDigests());
+            ask(new GetRangeDigests(WholeSections.ALL, List.of()));
         }
         long usedBefore = storage.quotas().usage(0).usedBytes();
         assertThat(leftoversHeld()).hasSizeBetween(KEYS / 3, 2 * KEYS / 3);
@@ -168,7 +169,7 @@ class BulkRemovalTest {
         assertThat(returned).isEmpty();
         assertThat(storage.keyCount()).isEqualTo(KEYS - leftovers().size());
         assertThat(storage.quotas().usage(0).usedBytes()).isBetween(usedBefore / 3, 2 * usedBefore / 3);
-        long[] digests = ask(new GetDigests());
+        long[] digests = ask(new GetRangeDigests(WholeSections.ALL, List.of()));
         assertThat(records)
                 .allMatch(record -> (digests[Sections.of(record.key())] == 0) == lost.contains(record.key()));
     }

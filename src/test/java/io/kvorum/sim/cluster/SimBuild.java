@@ -8,24 +8,17 @@ import io.vertx.core.json.JsonObject;
 /** The software version that a simulated node runs. All of them use the current code, restricted to imitate older behaviour. */
 public enum SimBuild {
     /** The last release, which supports only the oldest level. */
-    RELEASED(Level.OLDEST),
+    RELEASED,
     /** The current build, held at the oldest level by {@code cluster.maxLevel}. */
-    HELD(latest()),
+    HELD,
     /** The current build, unrestricted. */
-    TODAY(latest());
+    TODAY;
 
-    /** The level that a cluster reaches when all members run {@link #TODAY}. */
-    public static final int HIGHEST = latest().number();
-
-    private final Level highest;
-
-    SimBuild(Level highest) {
-        this.highest = highest;
-    }
-
-    private static Level latest() {
-        return Build.running("").highest();
-    }
+    /**
+     * The level that a cluster reaches when all members run {@link #TODAY}. If the real build has no new level, this one adds no
+     * format, and keeps the rise under test.
+     */
+    public static final int HIGHEST = Level.OLDEST.number() + 1;
 
     /** Adds this build's settings to a node's configuration. */
     KvorumConfig configured(KvorumConfig base) {
@@ -36,6 +29,6 @@ public enum SimBuild {
 
     /** Returns the description of this build that production code uses. */
     Build build() {
-        return new Build(name(), highest);
+        return new Build(name(), this == RELEASED ? Level.OLDEST.number() : HIGHEST);
     }
 }

@@ -21,7 +21,6 @@ import io.kvorum.storage.EngineType;
 import io.kvorum.storage.table.MemorySettings;
 import io.kvorum.testing.Requests;
 import io.kvorum.version.Expiry;
-import io.kvorum.version.Level;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -92,10 +91,10 @@ final class PurgeScript {
         this(engine, Tuning.AMPLE_MEMORY, settings);
     }
 
-    /** These settings at a level that excludes nobody, so that a dead member holds back purges as it does beside a second one. */
+    /** These settings with a W that allows no exclusion, so that a dead member holds back purges as it does beside a second one. */
     static String withoutExclusions(String settings) {
         return new JsonObject(settings.replace('\'', '"'))
-                .put("cluster", JsonObject.of("maxLevel", Level.OLDEST.number()))
+                .mergeIn(JsonObject.of("quorum", JsonObject.of("w", 1, "r", 3)), true)
                 .encode();
     }
 

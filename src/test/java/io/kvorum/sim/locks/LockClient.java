@@ -55,7 +55,7 @@ final class LockClient {
     enum Style {
         /** Takes the steps that the Java client's plan chooses, so it reserves and confirms. */
         RESERVES,
-        /** Waits with its whole lease, as the clients of 0.10.0 do. */
+        /** Waits with its whole lease, and never reserves. */
         QUEUES,
         /** Queues like curl, so that a node has to give its writes their ids. */
         QUEUES_WITHOUT_IDS,

@@ -100,7 +100,7 @@ class LoadSchedulesTest {
         assertThat(script.changes(follower, 0)).hasSize(1 + KEYS);
     }
 
-    /** Members of 0.10.0 ignore that field. */
+    /** Such a sweep gets no digests, as that of large records does. */
     private static Wire.Call withoutDetail(Wire.Call call) {
         JsonObject body = call.body().toJsonObject();
         body.remove("detail");

@@ -12,6 +12,7 @@ import io.kvorum.testing.InlineBackground;
 import io.kvorum.testing.SimTable;
 import io.kvorum.testing.SimTables;
 import io.kvorum.testing.Versions;
+import io.kvorum.testing.WholeSections;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -73,17 +74,17 @@ class DamagedStoreTest {
     @Test
     void no_hash_counts_twice_when_a_failed_slice_is_read_again() throws IOException {
         long[] expected =
-                DiskStore.open(1, table, "a", new InlineBackground(), 0).digests();
+                DiskStore.open(1, table, "a", new InlineBackground(), 0).digests(WholeSections.ALL);
         Walk walk = store.walk(Selection.ALL);
         List<Long> hashes = new ArrayList<>();
         damage("h", "777");
-        assertThatThrownBy(store::digests).isInstanceOf(UncheckedIOException.class);
+        assertThatThrownBy(() -> store.digests(WholeSections.ALL)).isInstanceOf(UncheckedIOException.class);
         assertThatThrownBy(() -> walk.nextHashes((position, hash) -> hashes.add(hash)))
                 .isInstanceOf(UncheckedIOException.class);
 
         table.damage(row -> false);
 
-        assertThat(store.digests()).isNotNull().isEqualTo(expected);
+        assertThat(store.digests(WholeSections.ALL)).isNotNull().isEqualTo(expected);
         assertThat(walk.nextHashes((position, hash) -> hashes.add(hash))).isFalse();
         assertThat(hashes).hasSameSizeAs(KEYS);
     }

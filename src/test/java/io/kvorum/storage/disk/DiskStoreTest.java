@@ -22,6 +22,7 @@ import io.kvorum.testing.Rings;
 import io.kvorum.testing.SimTable;
 import io.kvorum.testing.SimTables;
 import io.kvorum.testing.Versions;
+import io.kvorum.testing.WholeSections;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
@@ -146,7 +147,7 @@ class DiskStoreTest {
     void digests_take_in_what_changes_while_they_are_read() {
         Store memory = new MemoryStore(1, StorageRig.settings().memory());
         store.putAll(records(MANY, "a", "v"));
-        assertThat(store.digests()).isNull();
+        assertThat(store.digests(WholeSections.ALL)).isNull();
 
         store.putAll(records(MANY, "b", "w"));
         memory.putAll(records(MANY, "b", "w"));

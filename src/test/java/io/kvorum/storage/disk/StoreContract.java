@@ -17,6 +17,7 @@ import io.kvorum.storage.table.StoredRecord;
 import io.kvorum.storage.table.Walk;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.Versions;
+import io.kvorum.testing.WholeSections;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Level;
 import io.kvorum.version.RandomRecords;
@@ -170,7 +171,7 @@ public final class StoreContract {
     }
 
     static long[] digests(Store store) {
-        return finished(store::digests);
+        return finished(() -> store.digests(WholeSections.ALL));
     }
 
     private static <T> T finished(Supplier<T> steps) {

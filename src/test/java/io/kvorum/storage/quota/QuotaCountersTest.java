@@ -117,8 +117,7 @@ class QuotaCountersTest {
     void counters_equal_a_recount_through_changes_reloads_and_restarts(EngineType engine) {
         Seeds.forEach(4, (random, run) -> {
             rig = start(new FaultyDisk(), engine);
-            while (rig.engine.metadata().level()
-                    < rig.settings.build().highest().number()) {
+            while (rig.engine.metadata().level() < rig.settings.build().highest()) {
                 assertSucceeded(rig.raiseLevel());
             }
             List<String> prefixes = List.of();

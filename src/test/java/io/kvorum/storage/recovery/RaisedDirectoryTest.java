@@ -33,7 +33,7 @@ class RaisedDirectoryTest {
     private static final StorageSettings BEFORE = new StorageSettings(
             TODAY.nodeId(),
             TODAY.clusterName(),
-            new Build("0.1.0", Level.OLDEST),
+            new Build("0.1.0", Level.OLDEST.number()),
             TODAY.conflicts(),
             TODAY.fsync(),
             TODAY.fsyncIntervalMillis(),
@@ -62,13 +62,13 @@ class RaisedDirectoryTest {
         assertSucceeded(rig.raiseLevel());
         rig.put("b", "2");
 
-        assertThat(content(rig, "identity.json")).contains("\"format\":8,\"raisedBy\":\"0.1.0\",\"checksum\"");
+        assertThat(content(rig, "identity.json")).contains("\"format\":9,\"raisedBy\":\"0.1.0\",\"checksum\"");
         assertThat(content(rig, "wal-1.ndjson"))
                 .contains("\"format\":1", "\"a\"")
                 .doesNotContain("\"b\"");
-        assertThat(content(rig, "wal-2.ndjson")).contains("\"format\":8", "\"b\"");
+        assertThat(content(rig, "wal-2.ndjson")).contains("\"format\":9", "\"b\"");
         rig.snapshot();
-        assertThat(content(rig, "snapshot.json")).startsWith("{\"snapshot\":8,");
+        assertThat(content(rig, "snapshot.json")).startsWith("{\"snapshot\":9,");
     }
 
     @Test
@@ -77,10 +77,10 @@ class RaisedDirectoryTest {
         rig.raiseLevel();
         rig.close();
         StorageRig closed = rig.restart(rig.disk.afterKill()).assertOpened();
-        assertThat(closed.engine.metadata().level()).isEqualTo(8);
+        assertThat(closed.engine.metadata().level()).isEqualTo(9);
 
         StorageRig killed = closed.restart(closed.disk.afterKill()).assertOpened();
-        assertThat(killed.engine.metadata().level()).isEqualTo(8);
+        assertThat(killed.engine.metadata().level()).isEqualTo(9);
         assertThat(content(killed, "identity.json")).contains("\"raisedBy\":\"0.1.0\"");
     }
 
@@ -95,9 +95,9 @@ class RaisedDirectoryTest {
         StorageRig salvaged = StorageRig.start(FaultyDisk.withFiles(files), StorageRig.salvaging(), new Journal())
                 .assertOpened();
 
-        assertThat(salvaged.engine.metadata().level()).isEqualTo(8);
+        assertThat(salvaged.engine.metadata().level()).isEqualTo(9);
         assertThat(salvaged.value("a")).isEqualTo("1");
-        assertThat(content(salvaged, "identity.json")).contains("\"format\":8");
+        assertThat(content(salvaged, "identity.json")).contains("\"format\":9");
     }
 
     @Test
@@ -113,7 +113,7 @@ class RaisedDirectoryTest {
 
         rig.disk.setCapacity(Long.MAX_VALUE);
         assertSucceeded(rig.raiseLevel());
-        assertThat(rig.engine.metadata().level()).isEqualTo(8);
+        assertThat(rig.engine.metadata().level()).isEqualTo(9);
     }
 
     @Test
@@ -137,7 +137,7 @@ class RaisedDirectoryTest {
                 } else {
                     assertThat(older.assertOpenRefused().kind()).isEqualTo(Kind.UNKNOWN_FORMAT);
                     assertThat(older.assertOpenRefused())
-                            .hasMessageContaining("has format 9, but this version reads formats 1 to 8. Run");
+                            .hasMessageContaining("has format 10, but this version reads formats 1 to 9. Run");
                     coverage.count("refused");
                 }
             }

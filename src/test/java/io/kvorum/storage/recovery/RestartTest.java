@@ -206,7 +206,7 @@ class RestartTest {
 
     @Test
     void a_directory_of_a_newer_format_is_refused() {
-        int highest = Build.running("any").highest().number();
+        int highest = StorageRig.settings().build().highest();
         byte[] open = ("{\"node\":\"node1\",\"cluster\":\"kvorum\",\"actor\":\"node1@0\",\"format\":" + (highest + 1)
                         + ",\"raisedBy\":\"9.0.0\"")
                 .getBytes(UTF_8);

@@ -6,6 +6,7 @@ import io.kvorum.ring.Sections;
 import io.kvorum.storage.StorageRig;
 import io.kvorum.testing.Seeds;
 import io.kvorum.testing.Versions;
+import io.kvorum.testing.WholeSections;
 import io.kvorum.version.RandomRecords;
 import io.kvorum.version.Record;
 import java.util.ArrayList;
@@ -23,9 +24,9 @@ class SectionDigestsTest {
     }
 
     private static long[] digests(MemoryStore store) {
-        long[] digests = store.digests();
+        long[] digests = store.digests(WholeSections.ALL);
         while (digests == null) {
-            digests = store.digests();
+            digests = store.digests(WholeSections.ALL);
         }
         return digests;
     }
@@ -56,7 +57,7 @@ class SectionDigestsTest {
                 }
                 if (n > 6_000 && n % 500 == 0) {
                     // Parts of the table are reckoned in, others not yet.
-                    one.digests();
+                    one.digests(WholeSections.ALL);
                 }
             }
             MemoryStore other = store(random.nextLong());
@@ -105,8 +106,8 @@ class SectionDigestsTest {
         for (int i = 0; i < 20_000; i++) {
             store.put(Versions.first("key" + i, "node1@a", 1, "v"));
         }
-        assertThat(store.digests()).isNull();
+        assertThat(store.digests(WholeSections.ALL)).isNull();
         assertThat(digests(store)).isNotNull();
-        assertThat(store.digests()).isNotNull();
+        assertThat(store.digests(WholeSections.ALL)).isNotNull();
     }
 }

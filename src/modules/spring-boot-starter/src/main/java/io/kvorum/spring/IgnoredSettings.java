@@ -122,10 +122,6 @@ final class IgnoredSettings implements SmartInitializingSingleton {
                         OF_CACHES,
                         () -> !isEnabled,
                         "Kvorum's caches are off. To use them, set kvorum.cache.enabled=true"),
-                new Rule(
-                        List.of("kvorum.cache.transaction-aware"),
-                        () -> true,
-                        "caches always follow the current transaction. Remove the property"),
                 new Rule(List.of("kvorum.cache"), () -> isEnabled && isOff, "spring.cache.type is none"),
                 new Rule(
                         OF_CACHES,

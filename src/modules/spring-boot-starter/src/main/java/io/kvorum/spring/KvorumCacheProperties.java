@@ -15,7 +15,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     application evicts them.
  * @param caches Settings of individual caches, by name.
  * @param cacheNullValues Whether to cache null values. If false, caching null is an error.
- * @param transactionAware Has no effect, because caches always follow the current transaction.
  * @param allowedClasses Classes outside the application's packages that may be cached: com.shop.Price, com.shop.* for a
  *     package, or com.shop.** to include its subpackages.
  */
@@ -25,7 +24,6 @@ public record KvorumCacheProperties(
         @DefaultValue("1h") Duration timeToLive,
         @DefaultValue Map<String, Cache> caches,
         @DefaultValue("true") boolean cacheNullValues,
-        @DefaultValue("false") boolean transactionAware,
         @DefaultValue List<String> allowedClasses) {
 
     /**

@@ -78,7 +78,6 @@ class IgnoredSettingsIT {
     @CsvSource({
         "kvorum.session.enabled=false, kvorum.session.secret has no effect because kvorum.session.enabled is false",
         "kvorum.session.events.max-memory=1GB, max-memory has no effect because session events are off",
-        "kvorum.cache.transaction-aware=true, transaction-aware has no effect because caches always follow",
         "kvorum.config.refresh=false, kvorum.config.refresh has no effect",
         "spring.cache.redis.time-to-live=1s, spring.cache.redis has no effect"
     })
