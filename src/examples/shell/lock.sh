@@ -2,7 +2,7 @@
 # Acquires, renews and releases a lock in the format of src/docs/develop/locks.md, with a lease of 20 seconds and a margin of 10.
 # Needs curl 7.84, openssl and GNU date. A complete client follows these rules:
 #
-# - Count the lease from when you first sent the last write that succeeded, on a monotonic clock. Stop your work when it ends. A 200
+# - Count the lease from when you first sent the last write that succeeded, on a clock that counts sleep. Stop your work when it ends. A 200
 #   without an ETag means that the value has expired already.
 # - Wait with a reservation, which is the lock's value with a TTL of 3 seconds, and then confirm it. Do no work before that. If the
 #   confirmation gets a 412, reserve again with twice the TTL.

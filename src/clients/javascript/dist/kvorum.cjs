@@ -108,15 +108,17 @@ function checkOptions(options, known) {
 
 // src/time.js
 var MAX_TIMER_DELAY = 2 ** 31 - 1;
-var LEAP_TOLERANCE = 1e3;
 var now = () => performance.now();
-var LeapDetector = class {
-  #offset = Date.now() - now();
-  /** Returns whether there was a leap since the last call. */
-  poll() {
-    const before = this.#offset;
-    this.#offset = Date.now() - now();
-    return this.#offset - before > LEAP_TOLERANCE;
+var Expiry = class {
+  #at;
+  #wallAt;
+  /** @param {number} duration */
+  constructor(duration) {
+    this.#at = now() + duration;
+    this.#wallAt = Date.now() + duration;
+  }
+  remaining() {
+    return Math.min(this.#at - now(), this.#wallAt - Date.now());
   }
 };
 function backoff(attempt, { initial, max }) {
@@ -348,10 +350,17 @@ function proxyError(status, { isWrite = false } = {}) {
   return new UnavailableError(message, { code: "", status });
 }
 function isTransient(error) {
-  if (error instanceof RejectedError) return error.code === "level_not_reached";
-  if (error instanceof FingerprintMismatchError || error instanceof ResultNotStoredError)
-    return false;
-  return error instanceof KvorumError;
+  const final = [RejectedError, FingerprintMismatchError, ResultNotStoredError];
+  return error instanceof KvorumError && !final.some((type) => error instanceof type);
+}
+function reportsLostLock(error) {
+  const linked = /* @__PURE__ */ new Set([error]);
+  for (const each of linked) {
+    const { code, cause, error: latest2, suppressed, errors } = Object(each);
+    if (code === "lock_lost") return true;
+    for (const link of [cause, latest2, suppressed].concat(errors)) linked.add(link);
+  }
+  return false;
 }
 function isDeniedLogin(error) {
   return error instanceof RejectedError && error.code === "unauthenticated";
@@ -3715,10 +3724,7 @@ var Lease = class {
    * @type {string | undefined}
    */
   #detachedId;
-  #expiry = 0;
-  #leaps = new LeapDetector();
-  /** Where now() stops in sleep, only a renewal can tell whether the key has expired meanwhile. */
-  #mayHaveSlept = false;
+  #expiry = new Expiry(0);
   /**
    * @param {Dispatcher} dispatcher
    * @param {Subject} subject
@@ -3739,11 +3745,10 @@ var Lease = class {
     return { ttl: this.ttl, atLeast: this.atLeast, retryWrites };
   }
   remaining() {
-    return this.#expiry - now();
+    return this.#expiry.remaining();
   }
   #timeToRenewal() {
-    if (this.#leaps.poll()) this.#mayHaveSlept = true;
-    return this.#mayHaveSlept ? 0 : this.remaining() - this.duration * 2 / 3;
+    return this.remaining() - this.duration * 2 / 3;
   }
   /**
    * The fields tell a pending entry from the result that replaces it, which has the same id.
@@ -3768,7 +3773,7 @@ var Lease = class {
    * @param {Claim} claim
    */
   async acquire(claim) {
-    this.#expiry = now() + this.duration;
+    this.#expiry = new Expiry(this.duration);
     const written = await this.#claim(claim);
     if (!written) return false;
     if (!written.etag || !written.timestamp || this.remaining() <= 0) {
@@ -3846,7 +3851,7 @@ var Lease = class {
    * @returns {Promise<string | undefined>} why the key is lost, if it is
    */
   async #renew(request, { isMissing = false } = {}) {
-    const expiry = now() + this.duration;
+    const expiry = new Expiry(this.duration);
     const ttl = Math.max(this.ttl, this.keptUntil - now());
     const timeout = Math.min(this.duration / 4, MAX_RENEWAL_TIMEOUT);
     const options = { ...request, timeout, urgent: true };
@@ -3857,7 +3862,6 @@ var Lease = class {
       if (!written?.etag) return "The lease expired before the node responded";
       this.etag = written.etag;
       if (this.#isRenewable()) this.#expiry = expiry;
-      this.#mayHaveSlept = false;
       return void 0;
     } catch (error) {
       if (!(error instanceof ConditionFailedError)) throw error;
@@ -4437,7 +4441,6 @@ var REVIEW_INTERVAL2 = 100;
 var PROBE_INTERVAL2 = 500;
 var RECONNECT_BACKOFF = { initial: 100, max: 2e3 };
 var DENIAL_CODES = ["unauthenticated", "forbidden", "too_many_failed_logins"];
-var TRANSIENT_CODES = ["too_many_failed_logins", "level_not_reached"];
 var Subscription = class {
   #cluster;
   #prefix;
@@ -4556,7 +4559,7 @@ var Subscription = class {
       this.denial = problem;
       return true;
     }
-    return problem instanceof UnavailableError || TRANSIENT_CODES.includes(problem.code);
+    return problem instanceof UnavailableError || problem.code === "too_many_failed_logins";
   }
   /** @param {import('./endpoints.js').Endpoint} endpoint */
   async *#readFrom(endpoint) {
@@ -4987,12 +4990,25 @@ var Runner = class {
     try {
       result = await work();
     } catch (error) {
-      this.#end();
-      await this.lease.release();
+      if (reportsLostLock(error)) {
+        this.#dropResult(error);
+        await Promise.allSettled([this.#finish(void 0, unstored)]);
+      } else {
+        this.#end();
+        await this.lease.release();
+      }
       throw error;
     }
-    const returnedAt = now();
     this.#encode(result ?? null);
+    return this.#finish(result, unstored);
+  }
+  /**
+   * Writes the done entry, and returns the stored result.
+   * @param {unknown} result
+   * @param {import('./unstored.js').UnstoredResults} unstored
+   */
+  async #finish(result, unstored) {
+    const returnedAt = now();
     let goesOn = false;
     try {
       return await this.#store(returnedAt + this.lease.ttl);
@@ -5085,7 +5101,7 @@ var Runner = class {
       return await this.#replacePending(this.#done, { ref });
     } catch (error) {
       const lacksRoom = isLast && error?.code === "memory_full";
-      const isRefused = lacksRoom || error instanceof RejectedError && !isTransient(error);
+      const isRefused = lacksRoom || error instanceof RejectedError;
       if (!isRefused || this.#refusal) throw error;
       this.#dropResult(error);
       return this.#replacePending(this.#done, { ref });
@@ -6119,6 +6135,7 @@ var Kvorum = class {
   /**
    * Runs the work once per key, and gives every caller its result as get() would return it, with
    * null for undefined. If the work throws or its process dies, the next caller runs its own.
+   * But after a LockLostError, also as a cause, later callers get ResultNotStoredError.
    *
    * Despite its type, the result has been through JSON, even for the first caller: a Date becomes a
    * string, a Buffer a Uint8Array, and an instance of a class a plain object.

@@ -147,10 +147,24 @@ export function proxyError(status, { isWrite = false } = {}) {
  * @param {unknown} error
  */
 export function isTransient(error) {
-  if (error instanceof RejectedError) return error.code === 'level_not_reached';
-  if (error instanceof FingerprintMismatchError || error instanceof ResultNotStoredError)
-    return false;
-  return error instanceof KvorumError;
+  const final = [RejectedError, FingerprintMismatchError, ResultNotStoredError];
+  return error instanceof KvorumError && !final.some((type) => error instanceof type);
+}
+
+/**
+ * Returns whether the error reports a lost lock, also as a cause, in an AggregateError or in a
+ * SuppressedError. The code identifies it, because a program can load two copies of this client.
+ * @param {unknown} error
+ */
+export function reportsLostLock(error) {
+  // A set's loop also visits what it adds, and ends even if the causes form a cycle.
+  const linked = new Set([error]);
+  for (const each of linked) {
+    const { code, cause, error: latest, suppressed, errors } = Object(each);
+    if (code === 'lock_lost') return true;
+    for (const link of [cause, latest, suppressed].concat(errors)) linked.add(link);
+  }
+  return false;
 }
 
 /**

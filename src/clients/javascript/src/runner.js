@@ -5,7 +5,13 @@
 
 import { checkDuration } from './arguments.js';
 import { decodeResult, encodeDone } from './envelope.js';
-import { isTransient, RejectedError, ResultNotStoredError, UnavailableError } from './errors.js';
+import {
+  isTransient,
+  RejectedError,
+  reportsLostLock,
+  ResultNotStoredError,
+  UnavailableError,
+} from './errors.js';
 import { Lease } from './lease.js';
 import { putEncoded } from './operations.js';
 import { backoff, Deferred, now, sleep, withAnySignal } from './time.js';
@@ -69,12 +75,27 @@ export class Runner {
     try {
       result = await work();
     } catch (error) {
-      this.#end();
-      await this.lease.release();
+      if (reportsLostLock(error)) {
+        // A lock reports its loss after the work under it has run, so that must not run again.
+        this.#dropResult(error);
+        await Promise.allSettled([this.#finish(undefined, unstored)]);
+      } else {
+        this.#end();
+        await this.lease.release();
+      }
       throw error;
     }
-    const returnedAt = now();
     this.#encode(result ?? null);
+    return this.#finish(result, unstored);
+  }
+
+  /**
+   * Writes the done entry, and returns the stored result.
+   * @param {unknown} result
+   * @param {import('./unstored.js').UnstoredResults} unstored
+   */
+  async #finish(result, unstored) {
+    const returnedAt = now();
     let goesOn = false;
     try {
       return await this.#store(returnedAt + this.lease.ttl);
@@ -179,7 +200,7 @@ export class Runner {
     } catch (/** @type {any} */ error) {
       // A node whose memory has stayed full still takes an entry that is no larger.
       const lacksRoom = isLast && error?.code === 'memory_full';
-      const isRefused = lacksRoom || (error instanceof RejectedError && !isTransient(error));
+      const isRefused = lacksRoom || error instanceof RejectedError;
       if (!isRefused || this.#refusal) throw error;
       this.#dropResult(error);
       return this.#replacePending(this.#done, { ref });

@@ -26,7 +26,6 @@ const REVIEW_INTERVAL = 100;
 const PROBE_INTERVAL = 500;
 const RECONNECT_BACKOFF = { initial: 100, max: 2000 };
 const DENIAL_CODES = ['unauthenticated', 'forbidden', 'too_many_failed_logins'];
-const TRANSIENT_CODES = ['too_many_failed_logins', 'level_not_reached'];
 
 /** Reads a watch's events as fast as they are asked for, and resumes at another node if needed. */
 export class Subscription {
@@ -156,7 +155,7 @@ export class Subscription {
       this.denial = problem;
       return true;
     }
-    return problem instanceof UnavailableError || TRANSIENT_CODES.includes(problem.code);
+    return problem instanceof UnavailableError || problem.code === 'too_many_failed_logins';
   }
 
   /** @param {import('./endpoints.js').Endpoint} endpoint */

@@ -1,19 +1,22 @@
 // Monotonic time, timers and abortable waits. All durations are milliseconds.
 
 const MAX_TIMER_DELAY = 2 ** 31 - 1;
-const LEAP_TOLERANCE = 1000;
 
 export const now = () => performance.now();
 
-/** Notices when the wall clock leaps ahead of now(): the machine slept, or its clock was set. */
-export class LeapDetector {
-  #offset = Date.now() - now();
+/** The end of a lease that begins now. Either clock can end it, because now() stops in sleep. */
+export class Expiry {
+  #at;
+  #wallAt;
 
-  /** Returns whether there was a leap since the last call. */
-  poll() {
-    const before = this.#offset;
-    this.#offset = Date.now() - now();
-    return this.#offset - before > LEAP_TOLERANCE;
+  /** @param {number} duration */
+  constructor(duration) {
+    this.#at = now() + duration;
+    this.#wallAt = Date.now() + duration;
+  }
+
+  remaining() {
+    return Math.min(this.#at - now(), this.#wallAt - Date.now());
   }
 }
 

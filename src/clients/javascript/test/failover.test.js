@@ -427,8 +427,8 @@ test('a renewal without an id leaves a node that hangs, well within the lease', 
   assert(lock.isHeld() && timers.mock.calls.some(({ arguments: [, delay] }) => delay === 750));
 });
 
-test('a leap of the wall clock renews a lock within a second, and only a refusal loses it', async (t) => {
-  const node = await mock(t, MISSING, 'ok', 'drop', 'ok', FAILED, MISSING);
+test('a short sleep renews a lock within a second, and a long one ends it without the cluster', async (t) => {
+  const node = await mock(t, MISSING, 'ok', 'drop', 'ok', 'drop');
   let wall = Date.now();
   t.mock.method(Date, 'now', () => wall);
   const lock = await connect(t, [node], { retryWrites: false }).lock('report', { lease: 600_000 });
@@ -436,11 +436,12 @@ test('a leap of the wall clock renews a lock within a second, and only a refusal
   await until(() => timers.mock.calls.some(({ arguments: [, delay] }) => delay === 500));
   assert.equal(node.items.length, 2);
 
-  wall += 86_400_000;
+  wall += 300_000;
   await until(() => node.items.length > 3 || !lock.isHeld());
+  wall -= 86_400_000;
   assert(lock.isHeld());
 
-  wall += 86_400_000;
-  await until(() => !lock.isHeld());
-  assert.match(await lock.lost(), /no longer exists/);
+  wall += 86_400_000 + 600_000;
+  assert(!lock.isHeld());
+  assert.match(await lock.lost(), /not renewed in time/);
 });

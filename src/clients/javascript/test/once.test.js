@@ -71,6 +71,26 @@ test('the first and later callers get the same result', async (t) => {
   }
 });
 
+test('a function that has lost a lock never runs again, and any other error frees the key', async (t) => {
+  const kv = connect(t);
+  const name = newKey();
+  const loss = await kv.withLock(name, () => kv.delete(`lock:${name}`)).catch((error) => error);
+  const suppressing = Object.assign(new Error(), { name: 'SuppressedError', error: new Error(), suppressed: loss });
+  for (const thrown of [loss, new Error('own', { cause: loss }), new AggregateError([new Error(), loss]), suppressing]) {
+    const key = newKey();
+    await assert.rejects(kv.once(key, () => Promise.reject(thrown)), (error) => error === thrown);
+    await assert.rejects(kv.once(key, never, { maxWait: 0 }), { code: 'result_not_stored' });
+  }
+
+  const cyclic = new Error();
+  cyclic.cause = cyclic;
+  for (const thrown of [cyclic, AbortSignal.abort().reason, undefined]) {
+    const key = newKey();
+    await assert.rejects(kv.once(key, () => Promise.reject(thrown)), (error) => error === thrown);
+    assert.equal(await kv.once(key, () => 'second', { maxWait: 0 }), 'second');
+  }
+});
+
 test('entries have the form that all clients share', async (t) => {
   stopBothClocks(t);
   const node = await mock(t, WRITTEN);

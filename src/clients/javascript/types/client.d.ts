@@ -175,6 +175,7 @@ export class Kvorum {
     /**
      * Runs the work once per key, and gives every caller its result as get() would return it, with
      * null for undefined. If the work throws or its process dies, the next caller runs its own.
+     * But after a LockLostError, also as a cause, later callers get ResultNotStoredError.
      *
      * Despite its type, the result has been through JSON, even for the first caller: a Date becomes a
      * string, a Buffer a Uint8Array, and an instance of a class a plain object.

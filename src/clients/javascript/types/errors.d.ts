@@ -24,6 +24,12 @@ export function proxyError(status: number, { isWrite }?: {
  */
 export function isTransient(error: unknown): boolean;
 /**
+ * Returns whether the error reports a lost lock, also as a cause, in an AggregateError or in a
+ * SuppressedError. The code identifies it, because a program can load two copies of this client.
+ * @param {unknown} error
+ */
+export function reportsLostLock(error: unknown): boolean;
+/**
  * Returns whether a further request would only count as another failed login.
  * @param {unknown} error
  */

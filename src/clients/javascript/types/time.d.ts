@@ -51,10 +51,11 @@ export function sleep(delay: number, options: {
     ref?: boolean;
 }): Promise<void>;
 export function now(): number;
-/** Notices when the wall clock leaps ahead of now(): the machine slept, or its clock was set. */
-export class LeapDetector {
-    /** Returns whether there was a leap since the last call. */
-    poll(): boolean;
+/** The end of a lease that begins now. Either clock can end it, because now() stops in sleep. */
+export class Expiry {
+    /** @param {number} duration */
+    constructor(duration: number);
+    remaining(): number;
     #private;
 }
 /**

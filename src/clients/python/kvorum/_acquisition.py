@@ -22,7 +22,7 @@ from ._lease import Lease
 from ._operations import Operation
 from ._request import Request
 from ._session import Session
-from ._time import Duration, backoff, now, to_seconds
+from ._time import Duration, Expiry, backoff, now, to_seconds
 from ._values import Entry
 from ._writes import packed
 
@@ -67,8 +67,8 @@ class Acquisition:
         self._back_offs = 0
         # Whether the last request was the first insert.
         self._follows_insert = False
-        # The fencing token of the write that was last granted, and when that was sent.
-        self._grant = (0, 0.0)
+        # The fencing token of the write that was last granted, and the end of its lease.
+        self._grant = (0, Expiry(0))
         # Whether an answer has shown that the cluster works.
         self._has_answer = False
         # Whether any write has had an unknown outcome.
@@ -181,7 +181,7 @@ class Acquisition:
                 is_denied = error.code == "unauthenticated" and now() < times_out_at
                 is_final = is_denied or error.code == "closed"
             else:
-                is_final = isinstance(error, RejectedError) and error.code != "level_not_reached"
+                is_final = isinstance(error, RejectedError)
             if is_final:
                 raise
             self._error = error
@@ -212,7 +212,7 @@ class Acquisition:
         return answer
 
     async def _write(self, step: Step, since: float, timeout: float) -> Answer:
-        key, sent_at = self._key, now()
+        key, expiry = self._key, Expiry(self._key.lease)
         etag = (key.etag or self._found_etag) if step.replaces else None
         put = key.put(key.value(renewed=False), step.ttl, etag)
         key.may_be_own = True
@@ -226,11 +226,11 @@ class Acquisition:
         key.etag = written.etag if written else None
         if step.do == "reserve":
             return "granted" if key.etag else "expired"
-        if not written or not key.etag or not written.timestamp or now() >= sent_at + key.lease:
+        if not written or not key.etag or not written.timestamp or expiry.remaining() <= 0:
             raise UnavailableError(
                 f"Acquiring the {key.title} took longer than its lease. Increase the lease"
             )
-        self._grant = (packed(written.timestamp), sent_at)
+        self._grant = (packed(written.timestamp), expiry)
         return "granted"
 
     def _record_failure(self, step: Step, error: KvorumError) -> Answer:

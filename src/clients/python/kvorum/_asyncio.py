@@ -11,6 +11,7 @@ from typing import Any
 from typing_extensions import Self
 
 from ._bulk import Listing, run_batch
+from ._causes import follows_cancellation
 from ._deadline import DEFAULT_TIMEOUT
 from ._errors import ConditionFailedError, LockHeldError
 from ._io.event_loop import AsyncioRuntime
@@ -538,7 +539,8 @@ class AsyncKvorum:
     ) -> Any:
         """Runs the function once per key, and gives every caller its result as it was stored.
 
-        If the function raises or its process dies, the next caller runs it again.
+        If the function raises or its process dies, the next caller runs it again. But after a
+        LockLostError, also as a cause or in a group, later callers get ResultNotStoredError.
         It may return an awaitable, which runs in the caller's task. If that is cancelled, it may
         have had its effect, so later callers get ResultNotStoredError. To let it finish, wrap this
         call in asyncio.shield().
@@ -573,7 +575,7 @@ class AsyncKvorum:
         except BaseException as error:
             # A cleanup in the function can replace the caller's cancellation by its own failure.
             is_interrupt = not isinstance(error, Exception) or (
-                _follows_cancellation(error) and _count_cancellations() > cancellations
+                follows_cancellation(error) and _count_cancellations() > cancellations
             )
             await once.fail(session, error, is_interrupt=is_interrupt)
             raise
@@ -634,9 +636,3 @@ def _count_cancellations() -> int:
     if sys.version_info >= (3, 11) and (task := asyncio.current_task()):
         return task.cancelling()
     return 0
-
-
-def _follows_cancellation(error: BaseException | None) -> bool:
-    while error and not isinstance(error, asyncio.CancelledError):
-        error = error.__context__
-    return error is not None

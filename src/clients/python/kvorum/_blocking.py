@@ -545,7 +545,8 @@ class Kvorum:
     ) -> Any:
         """Runs the function once per key, and gives every caller its result as it was stored.
 
-        If the function raises or its process dies, the next caller runs it again.
+        If the function raises or its process dies, the next caller runs it again. But after a
+        LockLostError, also as a cause or in a group, later callers get ResultNotStoredError.
         It runs on the calling thread. After an interrupt it may have had its effect, so later
         callers get ResultNotStoredError.
 

@@ -15,7 +15,7 @@ from ._leased_key import LeasedKey
 from ._operations import Operation
 from ._runtime import Condition
 from ._session import Session
-from ._time import LeapDetector, now
+from ._time import Expiry, now
 from ._values import Entry
 
 _logger = logging.getLogger("kvorum")
@@ -53,17 +53,15 @@ class Lease:
         self._releases = itertools.count()
         self._ended = Condition(session.runtime)
         self._owner: weakref.ref[object] | None = None
-        self._expires_at = 0.0
-        self._leaps = LeapDetector()
-        self._may_have_slept = False
+        self._expiry = Expiry(0)
         self._lacks_renewer = False
         self._retry_at = 0.0
         self._renewal_error: KvorumError | None = None
 
-    def begin(self, token: int, sent_at: float) -> None:
+    def begin(self, token: int, expiry: Expiry) -> None:
         session, key = self._session, self.key
         self.token = token
-        self._expires_at = sent_at + key.lease
+        self._expiry = expiry
         if key.at_least:
             key.keep_until = now() + key.at_least
         session.leases[key.name] = self
@@ -77,7 +75,7 @@ class Lease:
             self._lose("The lock belongs to the parent process")
         elif self._session.transport.is_stopped:
             self._lose("The lock's client was closed")
-        elif now() >= self._held_until():
+        elif self._time_left() <= 0:
             cause = f". Last error: {self._renewal_error}" if self._renewal_error else ""
             self._lose("The lease was not renewed in time" + cause)
         return not self.is_closed and not self.loss
@@ -88,7 +86,7 @@ class Lease:
         A key that is missing then has probably expired, and is written again. One that goes missing
         within the lease was deleted on purpose.
         """
-        return now() >= self._expires_at and self.is_held()
+        return self._expiry.remaining() <= 0 and self.is_held()
 
     def tie_to(self, owner: object) -> None:
         """Ends the renewals once the owner is garbage-collected, when nobody can release it."""
@@ -149,8 +147,8 @@ class Lease:
         if self.key.may_be_own:
             await session.clean_up(lambda: self.key.free(session), cause)
 
-    def _held_until(self) -> float:
-        return math.inf if self.survives_lapse else self._expires_at
+    def _time_left(self) -> float:
+        return math.inf if self.survives_lapse else self._expiry.remaining()
 
     async def _keep_renewing(self) -> None:
         transport = self._session.transport
@@ -181,10 +179,8 @@ class Lease:
 
     async def _renew_if_due(self) -> float:
         """Returns when to check again."""
-        # Where now() stops in sleep, only the cluster can tell whether the key has expired.
-        self._may_have_slept |= self._leaps.poll()
-        due_at = 0 if self._may_have_slept else self._expires_at - self.key.lease * 2 / 3
-        time = max(due_at, self._retry_at)
+        due_in = self._expiry.remaining() - self.key.lease * 2 / 3
+        time = max(now() + due_in, self._retry_at)
         if self._owner and self._owner() is None:
             self._lose("Its `with` statement was interrupted, and its object garbage-collected")
         elif (started_at := now()) >= time:
@@ -193,12 +189,12 @@ class Lease:
             except KvorumError as error:
                 self._renewal_error = error
                 self._retry_at = started_at + min(self.key.lease / 10, 0.5)
-        return min(time, self._held_until(), now() + _CHECK_INTERVAL)
+        return min(time, now() + min(self._time_left(), _CHECK_INTERVAL))
 
     async def _renew(self, etag: str | None) -> None:
-        key, sent_at = self.key, now()
+        key, expiry = self.key, Expiry(self.key.lease)
         # Every write covers at_least, because the holder may die before its release.
-        ttl = max(key.lease + key.margin, key.keep_until - sent_at)
+        ttl = max(key.lease + key.margin, key.keep_until - now())
         try:
             written = await self._execute(key.put(key.value(renewed=True), ttl, etag))
         except ConditionFailedError:
@@ -210,8 +206,7 @@ class Lease:
             return
         key.etag = written.etag
         if self.is_held():
-            self._expires_at = sent_at + key.lease
-            self._may_have_slept = False
+            self._expiry = expiry
             self._renewal_error = None
 
     async def _check_owner(self) -> None:
@@ -227,7 +222,7 @@ class Lease:
 
     async def _execute(self, operation: Operation) -> Entry | None:
         # A node that hangs must leave time to ask another one, and not delay the news of a loss.
-        timeout = min(self.key.lease / 4, 2, self._held_until() - now())
+        timeout = min(self.key.lease / 4, 2, self._time_left())
         return await self._session.execute(operation, timeout, is_urgent=True)
 
     def _lose(self, reason: str) -> None:

@@ -8,11 +8,13 @@ that succeed return the same result.
 import base64
 import json
 import logging
+import sys
 from contextlib import suppress
 from typing import Any
 
 from ._acquisition import Acquisition
 from ._admission import Ticket
+from ._causes import reports_lost_lock
 from ._errors import (
     MALFORMED,
     FingerprintMismatchError,
@@ -116,6 +118,8 @@ class Once:
         # The result's member of the done entry. It is empty once the result has been refused.
         self._encoded: Json | None = None
         self._refusal: Exception | None = None
+        # The exception that the caller is handling, if any.
+        self._handled = sys.exc_info()[1]
 
     async def begin(self) -> bool:
         """Returns whether this caller holds the lease, and so has to run the function."""
@@ -133,10 +137,13 @@ class Once:
         return result
 
     async def fail(self, session: Session, cause: BaseException, *, is_interrupt: bool) -> None:
-        """Frees the key, unless the function has returned or was interrupted."""
+        """Frees the key, unless the function has returned, was interrupted or has lost a lock."""
         try:
-            if is_interrupt and self.has_started and self.result is UNSET:
-                self._forgo_result()
+            if self.has_started and self.result is UNSET:
+                if is_interrupt:
+                    self._forgo_result("was interrupted")
+                elif reports_lost_lock(cause, ignored=self._handled):
+                    self._forgo_result("has lost a lock")
             if self.result is UNSET:
                 await self._give_back(session, cause)
             elif self._needs_storing() and not await session.clean_up(
@@ -146,9 +153,9 @@ class Once:
         finally:
             self._session.leave(self._ticket)
 
-    def _forgo_result(self) -> None:
+    def _forgo_result(self, how: str) -> None:
         """The function may have had its effect, so its key ends as done, without a result."""
-        self._refusal = Exception("Its function was interrupted. Delete the key to run it again")
+        self._refusal = Exception(f"Its function {how}. Delete the key to run it again")
         self.result, self._encoded = None, {}
 
     async def _give_back(self, session: Session, cause: BaseException) -> None:

@@ -26,7 +26,6 @@ from ._transport import Transport
 HEARTBEAT_TIMEOUT = 15
 # A node that is stale for half a minute without progress is left.
 _MAX_STALE_IN_A_ROW = 6
-_TEMPORARY_REJECTIONS = {"too_many_failed_logins", "level_not_reached"}
 _CHECK_INTERVAL = 0.1
 _PROBE_INTERVAL = 0.5
 
@@ -231,7 +230,7 @@ class Stream:
         """Raises the error if it is final."""
         # A watch outlives its token, so only the rejection of a fresh one is final.
         needs_token = error.code == "unauthenticated" and not self._has_replaced_token
-        is_temporary = isinstance(error, UnavailableError) or error.code in _TEMPORARY_REJECTIONS
+        is_temporary = isinstance(error, UnavailableError) or error.code == "too_many_failed_logins"
         is_refusal = isinstance(error, RejectedError) and (
             error.status in (401, 403) or error.code == "too_many_failed_logins"
         )

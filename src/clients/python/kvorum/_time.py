@@ -1,4 +1,4 @@
-"""Clocks, durations and pauses. The local wall clock only brings renewals forward."""
+"""Clocks, durations and pauses. The local wall clock only shortens leases."""
 
 import random
 import sys
@@ -12,24 +12,24 @@ Duration = float | timedelta
 # Rivals must get out of step even if their applications seed the global generator alike.
 uniform = random.SystemRandom().uniform
 
-_LEAP_TOLERANCE = 1
-
 # Monotonic seconds. On Linux they count a suspension, during which a lease runs out too.
 now: Callable[[], float] = time.monotonic
+_COUNTS_SLEEP = False
 if sys.platform == "linux":
     now = partial(time.clock_gettime, time.CLOCK_BOOTTIME)
+    _COUNTS_SLEEP = True
 
 
-class LeapDetector:
-    """Notices when the wall clock leaps ahead of now(): the machine slept, or its clock was set."""
+class Expiry:
+    """The end of a lease that begins now. Where now() stops in sleep, either clock can end it."""
 
-    def __init__(self) -> None:
-        self._offset = time.time() - now()
+    def __init__(self, seconds: float) -> None:
+        self._at = now() + seconds
+        self._wall_at = time.time() + seconds
 
-    def poll(self) -> bool:
-        """Returns whether there was a leap since the last call."""
-        before, self._offset = self._offset, time.time() - now()
-        return self._offset - before > _LEAP_TOLERANCE
+    def remaining(self) -> float:
+        left = self._at - now()
+        return left if _COUNTS_SLEEP else min(left, self._wall_at - time.time())
 
 
 def to_seconds(name: str, duration: Duration, *, minimum: float = 0.001) -> float:

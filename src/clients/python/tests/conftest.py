@@ -60,9 +60,11 @@ def run_program(code: str, node: "MockNode", *, prelude: str = "") -> tuple[str,
     return process.stdout, process.stderr
 
 
-def leap_a_day(monkeypatch: pytest.MonkeyPatch) -> None:
+def suspend(monkeypatch: pytest.MonkeyPatch, seconds: float) -> None:
+    """Lets time pass as on a sleeping machine whose monotonic clock stands still."""
     wall = time.time
-    monkeypatch.setattr(time, "time", lambda: wall() + 86_400)
+    monkeypatch.setattr("kvorum._time._COUNTS_SLEEP", False)
+    monkeypatch.setattr(time, "time", lambda: wall() + seconds)
 
 
 def slowly(step: Step) -> Callable[[], Any]:

@@ -8,7 +8,7 @@ import threading
 from pathlib import Path
 
 import pytest
-from conftest import LONG, Mock, MockNode, Step, leap_a_day, problem, until
+from conftest import LONG, Mock, MockNode, Step, problem, suspend, until
 
 from kvorum import (
     AsyncKvorum,
@@ -79,7 +79,7 @@ def test_a_renewal_in_flight_does_not_stop_it(mock: Mock, monkeypatch: pytest.Mo
     has_renewed = threading.Event()
     node = mock("store", renew_late, "store")
     with Kvorum(node.url, timeout=LONG) as kv, kv.lock("seat") as lock:
-        leap_a_day(monkeypatch)
+        suspend(monkeypatch, 7)
         assert has_renewed.wait(LONG)
         assert kv.attach_lock("seat", lock.detach(600))
 

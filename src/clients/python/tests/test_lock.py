@@ -2,12 +2,14 @@
 
 import asyncio
 import gc
+import sys
 import threading
+import time
 from collections.abc import Callable
 from contextlib import ExitStack
 
 import pytest
-from conftest import LONG, Json, Mock, Step, leap_a_day, problem, until
+from conftest import LONG, Json, Mock, Step, problem, suspend, until
 
 from kvorum import AsyncKvorum, Kvorum, LockLostError, RejectedError, UnavailableError
 from kvorum._runtime import Condition
@@ -79,7 +81,7 @@ def test_closing_a_lock_whose_lease_has_run_out_fails_and_still_frees_its_key(
     async def main() -> None:
         async with AsyncKvorum(node.url, timeout=LONG) as kv:
             lock = await kv.lock("report")
-            monkeypatch.setattr("kvorum._lease.now", lambda: now() + 25)
+            monkeypatch.setattr("kvorum._time.now", lambda: now() + 25)
             with pytest.raises(LockLostError, match="not renewed in time"):
                 await lock.close()
             await lock.close()
@@ -191,11 +193,11 @@ def test_a_lock_is_renewed_although_neither_it_nor_its_client_is_kept(
     with ExitStack():
         connect().lock("entered").__enter__()
     gc.collect()
-    leap_a_day(monkeypatch)
+    suspend(monkeypatch, 7)
     until(lambda: [each["value"]["renewed"] for each in node.stored.values()] == [True] * 4)
 
     node.stored.clear()
-    leap_a_day(monkeypatch)
+    suspend(monkeypatch, 7)
     until(lambda: "kvorum" not in [thread.name for thread in threading.enumerate()])
 
 
@@ -208,7 +210,7 @@ def test_a_spare_thread_renews_the_locks_that_can_get_none(
         kv.get("k")
         monkeypatch.setattr("kvorum._io.blocking.start_thread", lambda *_, **__: None)
         locks = [kv.lock(name, lease=600) for name in "ab"]
-        leap_a_day(monkeypatch)
+        suspend(monkeypatch, 300)
         until(lambda: all(each["value"]["renewed"] for each in node.stored.values()))
     assert all("closed" in lock.lost().result(LONG) for lock in locks)
 
@@ -286,20 +288,31 @@ def test_a_renewal_does_not_wait_for_a_connection(mock: Mock) -> None:
         renewed.set()
 
 
-def test_a_leap_of_the_wall_clock_renews_a_lock_and_only_a_refusal_loses_it(
+def test_a_short_sleep_renews_a_lock_and_a_long_one_ends_it_without_the_cluster(
     mock: Mock, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     node = mock("store")
-    with Kvorum(node.url, timeout=LONG, retry_writes=False) as kv:
+    with Kvorum(node.url, timeout=LONG) as kv:
         lock = kv.lock("report", lease=600)
-        node.script = ["drop", "store"]
-        leap_a_day(monkeypatch)
+        suspend(monkeypatch, 300)
         until(lambda: node.stored["lock:report"]["value"]["renewed"])
+        suspend(monkeypatch, -86_400)
         assert lock.is_held()
 
-        node.stored.clear()
-        leap_a_day(monkeypatch)
-        assert "no longer exists" in lock.lost().result(LONG)
+        node.script = ["drop"]
+        suspend(monkeypatch, 86_400 + 600)
+        assert not lock.is_held()
+        assert "not renewed in time" in lock.lost().result(LONG)
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="only there the clock counts sleep")
+def test_a_clock_that_counts_sleep_ignores_the_date(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    with Kvorum(mock("store").url, timeout=LONG) as kv, kv.lock("report", lease=600) as lock:
+        wall = time.time
+        monkeypatch.setattr(time, "time", lambda: wall() + 86_400)
+        assert lock.is_held()
 
 
 def test_a_task_that_slept_through_its_lease_hears_of_the_loss_within_a_second(
@@ -308,8 +321,7 @@ def test_a_task_that_slept_through_its_lease_hears_of_the_loss_within_a_second(
     async def sleep_through(_: Condition, predicate: Callable[[], object], deadline: float) -> bool:
         waits.append(deadline - now())
         monkeypatch.undo()
-        node.stored.clear()
-        leap_a_day(monkeypatch)
+        suspend(monkeypatch, 86_400)
         return bool(predicate())
 
     async def main() -> str:
@@ -320,7 +332,7 @@ def test_a_task_that_slept_through_its_lease_hears_of_the_loss_within_a_second(
 
     node = mock("store")
     waits: list[float] = []
-    assert "no longer exists" in asyncio.run(main())
+    assert "not renewed in time" in asyncio.run(main())
     assert waits[0] <= 0.5
 
 

@@ -5,6 +5,8 @@ import contextvars
 import hashlib
 import pickle
 import sys
+from collections.abc import Awaitable, Callable, Coroutine
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta, timezone
 from decimal import Decimal
@@ -12,6 +14,7 @@ from enum import Enum
 from typing import Any
 from uuid import UUID
 
+import anyio
 import pydantic
 import pytest
 from conftest import (
@@ -20,10 +23,10 @@ from conftest import (
     Mock,
     MockNode,
     Step,
-    leap_a_day,
     problem,
     run_program,
     slowly,
+    suspend,
     until,
 )
 
@@ -32,6 +35,7 @@ from kvorum import (
     FingerprintMismatchError,
     InProgressError,
     Kvorum,
+    LockLostError,
     RejectedError,
     ResultNotStoredError,
     UnavailableError,
@@ -312,7 +316,7 @@ def test_a_runner_renews_a_lease_that_has_lapsed(
     mock: Mock, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     async def stall() -> str:
-        monkeypatch.setattr("kvorum._lease.now", lambda: now() + 25)
+        monkeypatch.setattr("kvorum._time.now", lambda: now() + 25)
         await asyncio.to_thread(until, lambda: node.stored["k"]["value"]["renewed"])
         return "paid"
 
@@ -334,7 +338,7 @@ def test_a_runner_retakes_a_key_that_has_expired_and_its_client_runs_no_duplicat
     def outlast_an_outage() -> str:
         node.script = [refuse_renewals]
         node.stored.clear()
-        monkeypatch.setattr("kvorum._lease.now", lambda: now() + 40)
+        monkeypatch.setattr("kvorum._time.now", lambda: now() + 40)
         pytest.raises(InProgressError, kv.once, "k", never, max_wait=0)
         node.script = ["store"]
         until(lambda: node.stored)
@@ -351,7 +355,7 @@ def test_a_key_that_is_deleted_within_the_lease_is_not_retaken(
 ) -> None:
     def hang() -> str:
         node.stored.clear()
-        leap_a_day(monkeypatch)
+        suspend(monkeypatch, 7)
         until(lambda: "no longer exists" in caplog.text or node.stored)
         return str(kv.once("k", lambda: "second", max_wait=0))
 
@@ -366,7 +370,7 @@ def test_waiters_share_the_result_of_a_runner_that_renews_its_lease(
     async def main() -> None:
         async def charge() -> list[str]:
             waiters.extend(asyncio.create_task(kv.once("k", never)) for _ in range(100))
-            leap_a_day(monkeypatch)
+            suspend(monkeypatch, 7)
             await asyncio.to_thread(until, lambda: node.stored["k"]["value"]["renewed"])
             with pytest.raises(FingerprintMismatchError):
                 await kv.once("k", never, fingerprint="coffee")
@@ -432,6 +436,124 @@ def test_a_cancelled_function_ends_inside_its_callers_lock_and_never_runs_again(
     node = mock("store")
     asyncio.run(main())
     assert was_locked == [True]
+
+
+if sys.version_info >= (3, 11):
+    from builtins import ExceptionGroup
+
+    async def in_group(*children: Coroutine[Any, Any, object]) -> None:
+        async with asyncio.TaskGroup() as group:
+            for child in children:
+                group.create_task(child)
+
+    async def time_out() -> None:
+        async with asyncio.timeout(0):
+            await asyncio.Event().wait()
+
+    async def time_out_in_anyio() -> None:
+        with anyio.fail_after(0):
+            await asyncio.Event().wait()
+
+    async def decline() -> None:
+        raise KeyError("declined")
+
+    async def wait_and_clean_up(cleanup: Callable[[], Awaitable[None]]) -> None:
+        try:
+            await asyncio.Event().wait()
+        finally:
+            await cleanup()
+
+    async def time_out_after_a_caught_group() -> None:
+        with suppress(ExceptionGroup):
+            await in_group(decline())
+        await time_out()
+
+    @pytest.mark.parametrize("is_grouped", [False, True])
+    @pytest.mark.parametrize("cleanup", [decline, time_out])
+    def test_a_cancellation_is_recognized_behind_a_failed_cleanup(
+        mock: Mock, cleanup: Callable[[], Awaitable[None]], is_grouped: bool
+    ) -> None:
+        async def main() -> None:
+            async def charge() -> None:
+                asyncio.get_running_loop().call_soon(call.cancel)
+                await wait_and_clean_up(cleanup)
+
+            async with AsyncKvorum(mock("store").url, timeout=LONG) as kv:
+                function = (lambda: in_group(charge())) if is_grouped else charge
+                call = asyncio.create_task(kv.once("k", function))
+                await asyncio.gather(call, return_exceptions=True)
+                with pytest.raises(ResultNotStoredError):
+                    await kv.once("k", never)
+
+        asyncio.run(main())
+
+    @pytest.mark.parametrize(
+        "function",
+        [
+            time_out_after_a_caught_group,
+            lambda: in_group(time_out()),
+            lambda: in_group(time_out_in_anyio()),
+            lambda: in_group(wait_and_clean_up(decline), decline()),
+        ],
+    )
+    def test_the_cancellations_of_a_functions_own_groups_and_timeouts_free_the_key(
+        mock: Mock, function: Callable[[], Awaitable[None]]
+    ) -> None:
+        async def main() -> None:
+            async with AsyncKvorum(mock("store").url, timeout=LONG) as kv:
+                with pytest.raises((TimeoutError, ExceptionGroup)):
+                    await kv.once("k", function)
+                assert await kv.once("k", lambda: "second") == "second"
+
+        asyncio.run(main())
+
+    def test_a_lock_that_is_lost_in_a_task_group_blocks_the_key(mock: Mock) -> None:
+        async def main() -> None:
+            async def pay() -> None:
+                async with kv.lock("account"):
+                    del node.stored["lock:account"]
+
+            async with AsyncKvorum(node.url, timeout=LONG) as kv:
+                with pytest.raises(ExceptionGroup):
+                    await kv.once("k", lambda: in_group(pay()))
+                with pytest.raises(ResultNotStoredError):
+                    await kv.once("k", never)
+
+        node = mock("store")
+        asyncio.run(main())
+
+
+@pytest.mark.parametrize("link", ["itself", "cause", "context", "none"])
+def test_a_function_that_has_lost_a_lock_never_runs_again_unless_it_hides_that(
+    mock: Mock, link: str
+) -> None:
+    def pay() -> None:
+        try:
+            with kv.lock("account"):
+                del node.stored["lock:account"]
+        except LockLostError as loss:
+            if link == "itself":
+                raise
+            if link == "context":
+                raise KeyError("own")  # noqa: B904
+            raise KeyError("own") from (loss if link == "cause" else None)
+
+    node = mock("store")
+    with Kvorum(node.url, timeout=LONG) as kv:
+        pytest.raises(LockLostError if link == "itself" else KeyError, kv.once, "k", pay)
+        if link == "none":
+            assert kv.once("k", lambda: "second") == "second"
+        else:
+            pytest.raises(ResultNotStoredError, kv.once, "k", never)
+
+
+def test_a_lock_that_the_caller_had_lost_before_does_not_block_the_key(mock: Mock) -> None:
+    with Kvorum(mock("store").url, timeout=LONG) as kv:
+        try:
+            raise LockLostError("earlier")
+        except LockLostError:
+            pytest.raises(ValueError, kv.once, "k", lambda: int("x"))
+        assert kv.once("k", lambda: "second") == "second"
 
 
 def test_a_timeout_inside_the_function_is_its_exception_and_frees_the_key(mock: Mock) -> None:

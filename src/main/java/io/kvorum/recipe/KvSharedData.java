@@ -176,9 +176,9 @@ public final class KvSharedData implements SharedData {
     }
 
     /**
-     * Runs a function once per key, and gives every caller its stored result. If the function fails, nothing is stored.
-     * If its process dies or stalls, the next caller runs it again after the lease, so pass the key on to the system that
-     * has the side effect.
+     * Runs a function once per key, and gives every caller its stored result. If the function fails, the next caller
+     * runs it again, unless the failure reports a {@link KvLockLostException lost lock}. It also runs again if its process
+     * dies or stalls for the lease, so pass the key on to the system that has the side effect.
      *
      * @param type {@code String}, {@code Buffer}, {@code byte[]}, {@code Void}, or any type that Vert.x maps to JSON.
      *     For a list of objects, use an array or a record
@@ -200,7 +200,7 @@ public final class KvSharedData implements SharedData {
                 });
         return onceEncoded(key, () -> callOn(caller, encoding), options).map(stored -> {
             try {
-                return OnceCodec.decode(stored, type);
+                return returned.get() == null ? OnceCodec.replay(stored, type) : OnceCodec.decode(stored, type);
             } catch (RuntimeException e) {
                 throw new KvResultNotStoredException(
                         "The function for the key " + PlainJson.text(key)

@@ -31,10 +31,15 @@ final class Once {
     /** What the caller gets. It fails early if the result is left to be stored in the background. */
     private final Promise<Value> answer = Promise.promise();
 
-    /** What the function has returned, and when. Null until then. */
+    /** What the function has returned. Null until then. */
     private OnceResult result;
 
-    private long returnedNanos;
+    /** What the function has thrown, if that reports a lost lock. */
+    private Throwable lockLoss;
+
+    /** When the function ended. */
+    private long endedNanos;
+
     private boolean isResultRefused;
 
     Once(Loop loop, OnceCallers callers, String key, KvOnceOptions options) {
@@ -86,7 +91,10 @@ final class Once {
         caller.runs(lease);
         return Future.succeededFuture()
                 .compose(now -> function.get())
-                .compose(returned -> store(returned, lease), thrown -> release(lease, thrown))
+                .andThen(ended -> endedNanos = loop.clock().nanoTime())
+                .compose(
+                        returned -> store(returned, lease),
+                        thrown -> LostLocks.isReportedBy(thrown) ? storeLoss(thrown, lease) : release(lease, thrown))
                 .andThen(ended -> {
                     lease.end();
                     caller.wakeWaiters();
@@ -102,9 +110,17 @@ final class Once {
                 .transform(released -> Future.failedFuture(thrown));
     }
 
+    /** A lock reports its loss after the work under it has run, so the key ends as done, without a result. */
+    private Future<Value> storeLoss(Throwable thrown, Lease lease) {
+        lockLoss = thrown;
+        isResultRefused = true;
+        return finish(OnceEntry.done(key.id, options.digest()).encode(), lease)
+                .andThen(stored -> answer.tryFail(thrown))
+                .mapEmpty();
+    }
+
     private Future<Value> store(OnceResult returned, Lease lease) {
         result = returned;
-        returnedNanos = loop.clock().nanoTime();
         OnceEntry done = OnceEntry.done(key.id, options.digest());
         return result.encoded()
                 .compose(value -> finish(done.encodeWith(value), lease))
@@ -154,8 +170,8 @@ final class Once {
         });
     }
 
-    private boolean isWithin(Duration sinceReturn) {
-        return Duration.ofNanos(loop.clock().nanoTime() - returnedNanos).compareTo(sinceReturn) < 0;
+    private boolean isWithin(Duration sinceEnd) {
+        return Duration.ofNanos(loop.clock().nanoTime() - endedNanos).compareTo(sinceEnd) < 0;
     }
 
     /** Lets the caller leave, and returns whether storing goes on. So do the renewals, in case only the result fails to get through. */
@@ -163,12 +179,16 @@ final class Once {
         if (lacksRoom(failure) || !isWithin(options.resultTtl()) || !caller.mayStoreInBackground()) {
             return false;
         }
-        answer.tryFail(new KvResultNotStoredException(
+        answer.tryFail(lockLoss != null ? lockLoss : notYetStored(failure));
+        return true;
+    }
+
+    private KvResultNotStoredException notYetStored(Throwable failure) {
+        return new KvResultNotStoredException(
                 "The function for the key " + key.quoted() + " has run, but its result has not been stored yet. "
                         + failure.getMessage(),
                 result.returned(),
-                failure));
-        return true;
+                failure);
     }
 
     /** The first runner to finish wins, so this also replaces the pending entry of a runner that has taken over. */

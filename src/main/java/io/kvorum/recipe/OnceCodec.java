@@ -1,5 +1,6 @@
 package io.kvorum.recipe;
 
+import io.kvorum.json.RenamedMembers;
 import io.kvorum.runtime.ApplicationJson;
 import io.kvorum.runtime.PlainJson;
 import io.kvorum.version.Value;
@@ -26,6 +27,16 @@ final class OnceCodec {
 
     static Value bytes(byte[] bytes) {
         return new Value(bytes, "application/octet-stream");
+    }
+
+    /** Like {@link #decode}, for a result that another version of the application may have stored. */
+    static <T> T replay(Value stored, Class<T> type) {
+        T result = decode(stored, type);
+        if (result != null && stored.isJson()) {
+            RenamedMembers.requireNone(stored.asText(), json -> encode(decode(Value.json(json), type))
+                    .asText());
+        }
+        return result;
     }
 
     static <T> T decode(Value stored, Class<T> type) {

@@ -43,7 +43,7 @@ final class ClientMutants {
                     .in("client/failover/RetryBudget.java", "left - RETRY_COST", "left")
                     .caughtByTest("client.failover.RetryBudgetTest", NO_CLIENT),
             Mutant.of("lease-counts-from-the-response", "A slow renewal lets the holder outlast its key.")
-                    .in(LEASE, "endNanos = sentNanos + terms", "endNanos = loop.clock().nanoTime() + terms")
+                    .in(LEASE, " age = sent;", " age = new Stopwatch(loop.clock());")
                     .caughtByTest(LEASES, NO_CLIENT),
             Mutant.of("paused-holder-keeps-its-lease", "A lease lasts until its timer fires, however late that is.")
                     .in(LEASE, "return state != State.ENDED && hasTimeLeft();", "return state != State.ENDED;")
@@ -52,7 +52,7 @@ final class ClientMutants {
                     .in(LEASE, "key.isOurRenewal(read)", "read.found()")
                     .caughtByTest(LEASES, NO_CLIENT),
             Mutant.of("shortened-lease-keeps-its-end", "A lease is shortened only when the response arrives.")
-                    .in(LEASE, "endNanos = nowNanos + Math.min(endNanos - nowNanos, length.toNanos());", "")
+                    .in(LEASE, "lengthNanos = Math.min(lengthNanos, age.elapsedNanos() + length.toNanos());", "")
                     .caughtByTest(LEASES, NO_CLIENT),
             Mutant.of("release-hides-a-loss", "A release that finds another's key succeeds.")
                     .in(LEASE, "released.succeeded() && !released.result()", "false")

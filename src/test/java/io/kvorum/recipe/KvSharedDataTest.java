@@ -57,7 +57,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Public for the class that a map has to construct. */
@@ -355,11 +354,10 @@ public class KvSharedDataTest {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"VOTERS_UNAVAILABLE", "LEVEL_NOT_REACHED"})
-    void a_lock_waits_for_a_new_cluster(FailureCode why) {
+    @Test
+    void a_lock_waits_for_a_new_cluster() {
         FakeHttpNode node = FakeHttpNode.start(NODE.vertx());
-        node.failWith(why);
+        node.failWith(FailureCode.VOTERS_UNAVAILABLE);
         Future<KvLock> lock = KvSharedData.create(
                         NODE.vertx(), KvClient.http(NODE.vertx(), KvClientOptions.of(node.endpoint())))
                 .lock("new", LockOptions.DEFAULT.maxWait(Duration.ofMinutes(1)));

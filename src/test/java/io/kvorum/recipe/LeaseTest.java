@@ -153,49 +153,55 @@ class LeaseTest {
         return await(cluster.get("lock:job", GetOptions.DEFAULT.linearizable())).etag();
     }
 
-    @Test
-    void a_holder_that_slept_through_its_lease_hears_of_the_loss_within_a_second() {
-        Lease lease = await(take(FOR_A_MINUTE));
-        sleep(HOUR);
-        taken();
-        time.advance(1000);
-        assertThat(lease.lost().result()).isEqualTo("The lock is now held by another owner");
-    }
-
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void an_answer_from_before_a_sleep_does_not_hide_the_loss(boolean ofRenewal) {
-        cluster.plan(ofRenewal ? new Fault[] {Fault.NONE, Fault.ANSWER_LATE} : new Fault[] {Fault.ANSWER_LATE});
-        Future<Lease> lease = take(FOR_A_MINUTE);
-        time.advance(ofRenewal ? 20_000 : 0);
-        sleep(HOUR);
-        cluster.deliver();
-        time.advance(1000);
-        assertThat(await(lease).lost().result()).isEqualTo("The lock's key no longer exists");
+    void a_holder_that_slept_through_its_lease_knows_it_without_the_cluster(boolean renews) {
+        Lease lease = await(take(FOR_A_MINUTE.renew(renews)));
+        cluster.otherwise(() -> Fault.REFUSED);
+        sleep(60_000);
+        assertThat(lease.isHeld()).isFalse();
+        time.advance(500);
+        assertThat(lease.lost().result()).isEqualTo("The lease was not renewed in time");
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"NONE", "REFUSED"})
-    void a_step_of_the_wall_clock_costs_one_renewal_and_not_the_lock(Fault ofRenewal) {
+    @Test
+    void a_renewal_from_before_a_sleep_does_not_hide_the_loss() {
+        cluster.plan(Fault.NONE, Fault.ANSWER_LATE);
         Lease lease = await(take(FOR_A_MINUTE));
-        String taken = storedEtag();
+        time.advance(20_000);
         sleep(HOUR);
-        skew = -HOUR;
-        cluster.plan(ofRenewal);
-        time.advance(1000);
-        String renewed = storedEtag();
+        cluster.deliver();
+        assertThat(lease.isHeld()).isFalse();
+    }
+
+    @Test
+    void an_answer_from_before_a_sleep_gives_no_lock() {
+        cluster.plan(Fault.ANSWER_LATE);
+        Future<Lease> slow = take(FOR_A_MINUTE);
+        sleep(HOUR);
+        taken();
+        cluster.deliver();
+        awaitFailure(slow, LockHeldException.class);
+    }
+
+    @Test
+    void a_short_sleep_brings_the_renewal_forward() {
+        Lease lease = await(take(FOR_A_MINUTE));
+        sleep(55_000);
         time.advance(10_000);
-        assertThat(renewed).isNotEqualTo(taken).isEqualTo(storedEtag());
         assertThat(lease.isHeld()).isTrue();
     }
 
     @Test
-    void a_leap_does_not_renew_a_fixed_lease() {
-        await(take(FOR_A_MINUTE.renew(false)));
-        String taken = storedEtag();
-        sleep(5000);
-        time.advance(1000);
-        assertThat(storedEtag()).isEqualTo(taken);
+    void a_clock_that_is_set_back_neither_lengthens_nor_revives_a_lease() {
+        Lease lease = await(take(FOR_A_MINUTE.renew(false)));
+        sleep(59_000);
+        assertThat(lease.isHeld()).isTrue();
+        sleep(-HOUR);
+        time.advance(999);
+        assertThat(lease.isHeld()).isTrue();
+        time.advance(1);
+        assertThat(lease.isHeld()).isFalse();
     }
 
     @ParameterizedTest
@@ -217,7 +223,7 @@ class LeaseTest {
     @Test
     void only_the_first_release_reports_a_loss_that_the_lease_s_clock_has_missed() {
         Lease lease = await(take(FOR_A_MINUTE));
-        sleep(HOUR);
+        skew = HOUR;
         Lease next = taken();
         assertThat(lease.isHeld()).isTrue();
 

@@ -5,6 +5,7 @@ import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.RejectedException;
 import io.kvorum.testing.OneNode;
@@ -64,6 +65,19 @@ class OnceNodeTest {
             assertThat(await(http.once(key, type, OnceNodeTest::neverRuns))).isEqualTo(result);
             assertThat(await(bus.once(key, type, OnceNodeTest::neverRuns))).isEqualTo(result);
         }
+    }
+
+    /** A later version of {@link Price}. */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record RenamedPrice(int amount) {}
+
+    @Test
+    void a_replay_invents_no_zero_for_a_renamed_field() {
+        await(http.once("renamed", Price.class, () -> Future.succeededFuture(new Price(1990))));
+        assertThat(awaitFailure(
+                        http.once("renamed", RenamedPrice.class, OnceNodeTest::neverRuns),
+                        KvResultNotStoredException.class))
+                .hasMessageContainingAll("cents", "amount");
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Idempotency keys in virtual time, while runners stall and answers get lost. */
@@ -111,6 +113,43 @@ class OnceTest {
 
         cluster.time.advance(Duration.ofHours(1).toMillis());
         assertThat(cluster.await(bob.once("third"))).isEqualTo("third");
+    }
+
+    static Stream<Throwable> lostLocks() {
+        Throwable loss = new KvLockLostException("account", "");
+        Throwable own = new IllegalStateException();
+        own.addSuppressed(loss);
+        return Stream.of(loss, own, new RuntimeException(new RuntimeException(loss)), new RuntimeException(own));
+    }
+
+    @ParameterizedTest
+    @MethodSource("lostLocks")
+    void a_function_that_has_lost_a_lock_never_runs_again(Throwable thrown) {
+        assertThat(failureOf(ada.once(Future.failedFuture(thrown), NO_WAIT))).isSameAs(thrown);
+        cluster.time.advance(2 * PENDING_MILLIS);
+        assertNotStored(bob.once("second"), null);
+        assertThat(runs).isOne();
+    }
+
+    @Test
+    void a_lost_lock_is_reported_in_an_outage_and_ends_its_key_afterwards() {
+        Throwable loss = new KvLockLostException("account", "");
+        Future<String> call = adaIsRunning();
+        stored.otherwise(() -> Fault.REFUSED);
+        slow.fail(loss);
+        assertThat(failureOf(call)).isSameAs(loss);
+
+        stored.otherwise(() -> Fault.NONE);
+        cluster.time.advance(2 * PENDING_MILLIS);
+        assertNotStored(bob.once("second"), null);
+    }
+
+    @Test
+    void any_other_failure_frees_the_key_even_if_its_causes_form_a_cycle() {
+        Throwable own = new CancellationException();
+        own.addSuppressed(new RuntimeException(own));
+        assertThat(failureOf(ada.once(Future.failedFuture(own), NO_WAIT))).isSameAs(own);
+        assertThat(cluster.await(bob.once("second"))).isEqualTo("second");
     }
 
     @Test

@@ -12,7 +12,6 @@ import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientException;
 import io.kvorum.client.UnavailableException;
 import io.kvorum.client.UnknownOutcomeException;
-import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.FailureCode.Exit;
 import io.kvorum.port.Clock;
 import io.kvorum.recipe.KvLock;
@@ -218,7 +217,10 @@ public final class LockCommand extends ClientCommand {
                 return Optional.of(session.await(shared.lock(name, options.maxWait(step), signalled.future())));
             } catch (CancellationException e) {
                 return Optional.empty();
-            } catch (LockHeldException | UnavailableException | UnknownOutcomeException | ConflictException e) {
+            } catch (ConflictException refusal) {
+                // Scripts read status 4 as "somebody else does the work", but in such a cluster nobody can.
+                throw new CliException(Exit.ERROR, Failures.name(refusal), refusal.detail());
+            } catch (LockHeldException | UnavailableException | UnknownOutcomeException e) {
                 if (signals.peek().isPresent()) {
                     return Optional.empty();
                 }
@@ -244,20 +246,13 @@ public final class LockCommand extends ClientCommand {
 
     /**
      * Whether to stop waiting early. An unlimited wait might never end if the address is wrong, which is likely when no node responds to
-     * the first attempt. The same applies to a cluster that needs an upgrade.
+     * the first attempt.
      */
     private boolean isHopeless(RuntimeException failure, boolean first) {
-        if (failure instanceof ConflictException refusal) {
-            return wait == null || !refusal.code().equals(Optional.of(FailureCode.LEVEL_NOT_REACHED));
-        }
         return wait == null && first && failure instanceof UnavailableException silence && silence.status() == 0;
     }
 
     private static RuntimeException reported(RuntimeException failure) {
-        if (failure instanceof ConflictException refusal) {
-            // Scripts read status 4 as "somebody else does the work", but in such a cluster nobody can.
-            return new CliException(Exit.ERROR, Failures.name(refusal), refusal.detail());
-        }
         return failure instanceof LockHeldException
                 ? new CliException(Exit.CONFLICT, "lock_held", failure.getMessage())
                 : failure;

@@ -192,12 +192,7 @@ public final class WatchFailover {
         return transport.renewToken();
     }
 
-    private boolean mayPass(KvClientException failure) {
-        if (failure.codeText().equals(FailureCode.LEVEL_NOT_REACHED.code())) {
-            // A cluster that has already served the watch has reached the level, so this node just has yet to learn of
-            // it.
-            return begun;
-        }
+    private static boolean mayPass(KvClientException failure) {
         return failure.retryable() || failure.status() == FailureCode.TOO_MANY_FAILED_LOGINS.status();
     }
 

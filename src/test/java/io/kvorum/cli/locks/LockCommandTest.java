@@ -206,18 +206,16 @@ class LockCommandTest extends CliTest {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"VOTERS_UNAVAILABLE", "LEVEL_NOT_REACHED"})
+    @Test
     @Tag("medium")
-    void it_waits_for_a_new_cluster(FailureCode why) {
-        node.failWith(why);
+    void it_waits_for_a_new_cluster() {
+        node.failWith(FailureCode.VOTERS_UNAVAILABLE);
         CompletableFuture<Outcome> waiting = CompletableFuture.supplyAsync(
                 () -> lock("l --wait 1m --timeout 1s --server " + node.endpoint() + " --", "true"));
         int before = node.requests().size();
         Awaitility.await()
                 .atMost(Duration.ofMinutes(1))
-                .until(() -> waiting.isDone()
-                        || node.requests().size() > before + (why == FailureCode.VOTERS_UNAVAILABLE ? 9 : 5));
+                .until(() -> waiting.isDone() || node.requests().size() > before + 9);
         node.failWith(FailureCode.NEEDS_LWW);
         assertThat(waiting.join().err()).contains("Waiting: ", "needs_lww");
     }

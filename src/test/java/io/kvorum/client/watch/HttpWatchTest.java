@@ -132,7 +132,7 @@ class HttpWatchTest {
         second.next().raw("event: put\ndata: nonsense\n\n");
         // The endpoint at which a proxy has answered comes last in the next round.
         second.next().synced("1").end();
-        first.next().refuse(FailureCode.LEVEL_NOT_REACHED);
+        first.next().refuse(FailureCode.TOO_MANY_FOLLOWERS);
         first.next().synced("2");
 
         assertThat(Stream.generate(heard::next).limit(4).map(stale -> stale.problem()

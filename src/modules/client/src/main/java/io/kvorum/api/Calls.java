@@ -121,8 +121,11 @@ final class Calls {
         Objects.requireNonNull(key, "key");
         AtomicReference<T> last = new AtomicReference<>();
         UnaryOperator<io.kvorum.version.Value> converted = before -> {
-            last.set(change.apply(before == null ? null : conversion.of(key).decode(before, type)));
-            io.kvorum.version.Value after = last.get() == null ? null : conversion.encodeLike(before, last.get(), type);
+            T argument = before == null ? null : conversion.of(key).decode(before, type);
+            String base = conversion.baseOf(argument);
+            last.set(change.apply(argument));
+            io.kvorum.version.Value after =
+                    last.get() == null ? null : conversion.encodeLike(before, base, last.get(), type);
             // Compare the encoded values, because the function may have modified its argument and returned it.
             return Objects.equals(after, before) && !options.setsExpiry() ? before : copy(after);
         };

@@ -1,6 +1,8 @@
 package io.kvorum.api;
 
 import io.kvorum.client.SiblingView;
+import io.kvorum.json.RoundTrip;
+import io.kvorum.json.ThreeWayMerge;
 import io.vertx.core.json.Json;
 import java.io.IOException;
 import java.lang.invoke.MethodType;
@@ -9,13 +11,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /** Turns the application's objects into stored values and back. It calls the application's codec, so it never runs on an event loop. */
 final class Conversion {
     private static final String BINARY = "application/octet-stream";
+    private static final Set<Class<?>> UNMAPPED =
+            Set.of(String.class, byte[].class, Value.class, Long.class, Integer.class, Boolean.class);
 
     private final JsonCodec codec;
 
@@ -65,21 +69,45 @@ final class Conversion {
         }
     }
 
+    /** The JSON of an update's argument, to which its result is compared. Null if the codec has no part in it, or cannot write it. */
+    String baseOf(Object argument) {
+        try {
+            return isMapped(argument) ? codec.toJson(argument) : null;
+        } catch (IOException | RuntimeException e) {
+            // The function may still return a value that can be written.
+            return null;
+        }
+    }
+
+    /** Whether objects like this one pass through the codec. */
+    static boolean isMapped(Object value) {
+        return value != null && !UNMAPPED.contains(value.getClass());
+    }
+
+    RoundTrip roundTrip(Type type) {
+        return json -> codec.toJson(codec.fromJson(json, type));
+    }
+
     /**
      * Encodes an update's result in the format of the value that it replaces, if it can be read back from that format.
      *
      * @param before null if the key had no value
+     * @param base see {@link #baseOf}. What the result has in common with it stays as it is stored
      * @param type the type as which the update read the value
      */
-    io.kvorum.version.Value encodeLike(io.kvorum.version.Value before, Object value, Class<?> type) {
+    io.kvorum.version.Value encodeLike(io.kvorum.version.Value before, String base, Object value, Class<?> type) {
         io.kvorum.version.Value after = encode(value);
         if (before == null || value instanceof Value) {
             return after;
         }
-        boolean isUntyped =
-                type == Object.class || Map.class.isAssignableFrom(type) || Iterable.class.isAssignableFrom(type);
-        if (isUntyped && after.isJson()) {
-            after = io.kvorum.version.Value.json(Decimals.restore(before.asText(), after.asText()));
+        if (base != null && after.isJson()) {
+            String stored = before.asText();
+            String changed = after.asText();
+            String merged = ThreeWayMerge.merge(stored, base, changed, roundTrip(type));
+            if (merged.equals(stored)) {
+                return before;
+            }
+            after = merged.equals(changed) ? after : io.kvorum.version.Value.json(merged);
         }
         boolean isVerbatim = type == String.class || type == byte[].class;
         if (before.contentType() != null) {

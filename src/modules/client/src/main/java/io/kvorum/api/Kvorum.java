@@ -105,7 +105,7 @@ public interface Kvorum extends AutoCloseable {
      * Changes a value atomically, like {@code Map.compute}. If another client writes between the read and the write,
      * the update is retried until the timeout. The change takes effect at most once. Text stays text, JSON stays JSON
      * and bytes keep their content type, provided the result fits that form. To choose a different form, update a
-     * {@link Value}.
+     * {@link Value}. Only what the function has changed is written, so members that the type does not know stay.
      *
      * @param change receives the current value, or null if there is none, and returns the new value, or null to delete
      *     the key. It runs on the calling thread, possibly several times. An exception aborts the update
@@ -186,7 +186,8 @@ public interface Kvorum extends AutoCloseable {
      * while the function runs waits for it. If the runner dies or stalls, the next caller runs the function again after
      * the lease, so pass the key on to the system that has the side effect.
      *
-     * @param function runs on the calling thread. If it throws, nothing is stored, and its exception is rethrown
+     * @param function runs on the calling thread. Its exception is rethrown, and frees the key. But after a
+     *     {@link LockLostException}, also as a cause or suppressed, the function never runs again
      * @throws InProgressException if another caller's function is still running when the wait ends
      * @throws FingerprintMismatchException if the key was first used with another {@link OnceOptions#fingerprint}
      * @throws ResultNotStoredException if the function has run, but its result could not be stored or read

@@ -1,5 +1,6 @@
 package io.kvorum.api;
 
+import io.kvorum.json.RenamedMembers;
 import io.kvorum.recipe.OnceResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -62,7 +63,12 @@ final class OnceFunction {
         }
         Conversion named = conversion.of(key);
         try {
-            return (T) (type instanceof Class<?> plain ? named.decode(stored, plain) : named.decodeAny(stored, type));
+            Object result =
+                    type instanceof Class<?> plain ? named.decode(stored, plain) : named.decodeAny(stored, type);
+            if (!begun && stored.isJson() && Conversion.isMapped(result)) {
+                RenamedMembers.requireNone(stored.asText(), named.roundTrip(type));
+            }
+            return (T) result;
         } catch (RuntimeException e) {
             Future<OnceResult> own = outcome.future();
             throw new ResultNotStoredException(

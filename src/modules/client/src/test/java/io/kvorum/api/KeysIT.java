@@ -353,6 +353,19 @@ class KeysIT extends OneNode {
                 .isEqualTo(json.replace("1.50", "2.5"));
     }
 
+    @Test
+    void an_update_keeps_the_members_that_its_type_does_not_know() {
+        String json = "{\"item\":\"tea\",\"paid\":true,\"count\":2}";
+        String more = json.replace('2', '3');
+        UnaryOperator<Order> addOne = old -> new Order(old.item(), old.count() + 1);
+        assertThat(updated(Value.ofJson(json), Order.class, addOne)).isEqualTo(Value.ofJson(more));
+        assertThat(updated(json, Order.class, addOne)).isEqualTo(updated("", String.class, old -> more));
+
+        String etag = kv.put("half", Value.ofJson("{\"count\": 2.5}")).etag();
+        kv.update("half", Order.class, old -> old);
+        assertThat(kv.getEntry("half").orElseThrow().etag()).isEqualTo(etag);
+    }
+
     private static <T> Value updated(Object before, Class<T> type, UnaryOperator<T> change) {
         kv.put("form", before);
         kv.update("form", type, change);

@@ -132,6 +132,30 @@ class OnceIT extends OneNode {
     }
 
     @Test
+    void a_function_that_has_lost_its_lock_never_runs_again() {
+        Supplier<String> pay = () -> {
+            try (FencedLock lock = kv.lock("account")) {
+                kv.delete("lock:account");
+                return "paid with " + lock.token();
+            }
+        };
+        assertThatThrownBy(() -> kv.once("lost", String.class, pay)).isInstanceOf(LockLostException.class);
+        assertNotStored(catchThrowable(() -> kv.once("lost", String.class, pay, NO_WAIT)), null);
+    }
+
+    /** A later version of {@link Order}. */
+    public record RenamedOrder(String item, int quantity) {}
+
+    @Test
+    void a_replay_invents_no_zero_for_a_renamed_field() {
+        kv.once("renamed", Order.class, () -> new Order("tea", 2));
+        Throwable replay =
+                catchThrowable(() -> kv.once("renamed", RenamedOrder.class, () -> fail("The function ran again")));
+        assertNotStored(replay, null);
+        assertThat(replay).hasMessageContainingAll("count", "quantity", "alias");
+    }
+
+    @Test
     void a_result_that_is_too_large_comes_with_the_exception() {
         byte[] large = new byte[1 << 20];
         assertNotStored(catchThrowable(() -> kv.once("large", byte[].class, () -> large)), large);

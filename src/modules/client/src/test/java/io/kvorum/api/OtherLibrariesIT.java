@@ -77,6 +77,13 @@ class OtherLibrariesIT {
             assertThat(codec.toJson(new Plain(7))).isEqualTo("{\"count\":7}");
             assertThat(codec.fromJson("{\"count\":7,\"newer\":1}", Plain.class)).isEqualTo(new Plain(7));
             assertThatThrownBy(() -> codec.fromJson("\"seven\"", Plain.class)).isInstanceOf(IOException.class);
+
+            Conversion conversion = new Conversion(codec);
+            var stored = Value.ofJson("{\"count\":7,\"newer\":1}").stored();
+            assertThat(conversion
+                            .encodeLike(stored, conversion.baseOf(new Plain(7)), new Plain(8), Plain.class)
+                            .asText())
+                    .isEqualTo("{\"count\":8,\"newer\":1}");
         }
     }
 

@@ -3,9 +3,11 @@ package io.kvorum.vertx.cluster;
 import io.kvorum.recipe.LockHandle;
 import io.kvorum.recipe.LockHeldException;
 import io.kvorum.recipe.LockOptions;
+import io.kvorum.runtime.Stopwatch;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,13 +38,17 @@ final class HeldLock implements LockHandle {
     private Future<Void> renewal = Future.succeededFuture();
     private LockTerms terms;
     private String etag;
+
+    /** The {@link #age} at which the next renewal is due. */
     private long renewalDueMillis;
+
     private boolean isWatched;
     private volatile boolean isOver;
 
     // Guarded by this, because any thread may call isHeld().
     private long writtenMillis;
-    private long endMillis;
+    private Stopwatch age;
+    private long leaseMillis;
     private boolean needsHeartbeats;
     private boolean hasExpired;
     private boolean hasDenied;
@@ -54,14 +60,14 @@ final class HeldLock implements LockHandle {
             HeartbeatLease heartbeats,
             LoopTimers scheduler,
             SharedStore.Written taken,
-            long sentMillis) {
+            Stopwatch sent) {
         this.name = name;
         this.keys = keys;
         this.terms = terms;
         this.heartbeats = heartbeats;
         this.scheduler = scheduler;
         this.token = taken.timestamp();
-        acknowledged(taken, terms, sentMillis);
+        acknowledged(taken, terms, sent);
     }
 
     /** Starts the renewals, or returns false if the lease is over already. */
@@ -87,7 +93,7 @@ final class HeldLock implements LockHandle {
     /** Whether nobody else can have the lock now, or can have had it since it was acquired. */
     private synchronized boolean isCertain() {
         return !hasExpired
-                && scheduler.monotonicMillis() < endMillis
+                && age.elapsedMillis() < leaseMillis
                 && (!needsHeartbeats || heartbeats.isValidSince(writtenMillis));
     }
 
@@ -118,8 +124,8 @@ final class HeldLock implements LockHandle {
             return;
         }
         boolean followsGap = heartbeats.isValid() && !heartbeats.isValidSince(writtenMillis);
-        boolean isUrgent = (followsGap || heartbeats.mayHaveSleptSince(writtenMillis)) && renewal.succeeded();
-        if (renewal.isComplete() && (isUrgent || scheduler.monotonicMillis() >= renewalDueMillis)) {
+        boolean isUrgent = followsGap && renewal.succeeded();
+        if (renewal.isComplete() && (isUrgent || age.elapsedMillis() >= renewalDueMillis)) {
             renewal = renewals.run();
         }
         scheduler.after(Math.min(CHECK_MILLIS, terms.leaseMillis() / 10)).onSuccess(due -> check());
@@ -135,35 +141,35 @@ final class HeldLock implements LockHandle {
                     return isOver ? Future.succeededFuture(true) : keys.own(owner, sent);
                 })
                 .compose(isOwner -> isOwner ? write(etag, sent) : renew())
-                .onFailure(cause -> renewalDueMillis =
-                        scheduler.monotonicMillis() + Math.min(RETRY_MILLIS, sent.leaseMillis() / 10));
+                .onFailure(cause ->
+                        renewalDueMillis = age.elapsedMillis() + Math.min(RETRY_MILLIS, sent.leaseMillis() / 10));
     }
 
     private Future<Void> write(String expected, LockTerms sent) {
         if (isOver) {
             return Future.succeededFuture();
         }
-        long sentMillis = scheduler.monotonicMillis();
+        Stopwatch sinceSent = new Stopwatch(scheduler);
         return keys.writeLock(expected, sent, true).compose(written -> {
             if (written == null) {
                 return keys.readLock().compose(read -> changed(read, sent));
             }
-            acknowledged(written, sent, sentMillis);
+            acknowledged(written, sent, sinceSent);
             return Future.succeededFuture();
         });
     }
 
-    private synchronized void acknowledged(SharedStore.Written written, LockTerms sent, long sentMillis) {
+    private synchronized void acknowledged(SharedStore.Written written, LockTerms sent, Stopwatch sinceSent) {
         // An extension may have shortened the lease meanwhile.
-        long leaseMillis = written.etag() == null ? 0 : Math.min(sent.leaseMillis(), terms.leaseMillis());
+        leaseMillis = written.etag() == null ? 0 : Math.min(sent.leaseMillis(), terms.leaseMillis());
         etag = written.etag();
         hasExpired |= etag == null;
-        writtenMillis = sentMillis;
-        endMillis = sentMillis + leaseMillis;
+        writtenMillis = TimeUnit.NANOSECONDS.toMillis(sinceSent.startNanos());
+        age = sinceSent;
         needsHeartbeats = !sent.isExplicit();
         // If the heartbeats outlast a long pause, the key's lease must too, so it is kept fresher.
         boolean limitsPause = needsHeartbeats && heartbeats.silenceMillis() >= leaseMillis;
-        renewalDueMillis = sentMillis + leaseMillis / (limitsPause ? 5 : 3);
+        renewalDueMillis = leaseMillis / (limitsPause ? 5 : 3);
     }
 
     private Future<Void> changed(SharedStore.Read read, LockTerms sent) {
@@ -171,7 +177,7 @@ final class HeldLock implements LockHandle {
         if (keys.isOurs(read) && read.value().getBoolean("renewed")) {
             return write(read.etag(), sent);
         }
-        if (scheduler.monotonicMillis() < endMillis) {
+        if (age.elapsedMillis() < leaseMillis) {
             lose(read.value() == null ? "The lock's key no longer exists" : "The lock is now held by another owner");
         }
         expired();
@@ -200,7 +206,7 @@ final class HeldLock implements LockHandle {
         terms = new LockTerms(checked.lease().toMillis(), true, now + atLeast.toMillis());
         synchronized (this) {
             // A write that shortens the lease may be applied without an answer.
-            endMillis = Math.min(endMillis, now + terms.leaseMillis());
+            leaseMillis = Math.min(leaseMillis, age.elapsedMillis() + terms.leaseMillis());
         }
         renewal = renewals.run();
         return renewal.compose(

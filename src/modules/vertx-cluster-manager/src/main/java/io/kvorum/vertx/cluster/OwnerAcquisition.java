@@ -1,6 +1,7 @@
 package io.kvorum.vertx.cluster;
 
 import io.kvorum.recipe.LockHeldException;
+import io.kvorum.runtime.Stopwatch;
 import io.vertx.core.Future;
 import java.util.Objects;
 import java.util.concurrent.TimeoutException;
@@ -95,12 +96,12 @@ final class OwnerAcquisition {
     }
 
     private Future<HeldLock> write(SharedStore.Read lock) {
-        long sentMillis = scheduler.monotonicMillis();
+        Stopwatch sent = new Stopwatch(scheduler);
         return keys.writeLock(lock.etag(), terms, false).compose(written -> {
             if (written == null) {
                 return heldBy("another client");
             }
-            HeldLock held = new HeldLock(name, keys, terms, publisher.lease(), scheduler, written, sentMillis);
+            HeldLock held = new HeldLock(name, keys, terms, publisher.lease(), scheduler, written, sent);
             return held.start()
                     ? Future.succeededFuture(held)
                     : Future.failedFuture(new TimeoutException("Could not acquire the lock " + ManagerJson.text(name)

@@ -2,6 +2,7 @@ package io.kvorum.vertx.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.kvorum.runtime.Stopwatch;
 import io.kvorum.vertx.cluster.Segment.Subscription;
 import io.vertx.core.Future;
 import io.vertx.core.spi.cluster.NodeInfo;
@@ -171,12 +172,12 @@ final class Publisher {
     }
 
     private Future<Void> heartbeat(List<Long> revisions, List<String> closingMembers) {
-        long sentMillis = scheduler.monotonicMillis();
+        Stopwatch sent = new Stopwatch(scheduler);
         Heartbeat heartbeat = new Heartbeat(++sequence, info, revisions, timeoutMillis, closingMembers);
         return store.put(Heartbeat.PREFIX + id, heartbeat.toJson()).andThen(put -> {
             if (put.succeeded()) {
                 announced = revisions;
-                lease.renew(sentMillis);
+                lease.renew(sent);
             }
         });
     }

@@ -174,31 +174,32 @@ class LocksTest {
         assertThat(lost.result()).contains("no longer exists");
     }
 
-    @Test
-    void a_holder_whose_key_expired_in_its_sleep_hears_of_it_within_a_second() {
-        Future<String> lost = take(holder).lost();
+    @ParameterizedTest
+    @CsvSource({"0, 10000", "20000, 20000"})
+    void a_holder_that_slept_through_its_heartbeats_or_its_lease_knows_it_without_the_store(long lease, long sleep) {
+        SimMember sleeper = lease == 0 ? holder : cluster.join(10_000, LockTerms.explicit(lease));
+        HeldLock lock = take(sleeper);
+        Future<String> lost = lock.lost();
 
-        world.write("lock:job", null, null);
-        holder.wallLeap = 60_000;
-        world.pass(1_000);
+        world.unavailable = key -> true;
+        sleeper.wallLeap = sleep;
 
-        assertThat(lost.result()).contains("no longer exists");
+        assertThat(lock.isHeld()).isFalse();
+        world.pass(500);
+        assertThat(lost.result()).contains("not renewed in time");
     }
 
-    @Test
-    void a_leap_alone_keeps_the_lock_and_renews_it_at_once_and_after_the_next_heartbeat() {
-        HeldLock lock = take(holder);
-        List<String> written = new ArrayList<>();
-        String heartbeat = Heartbeat.PREFIX + holder.id;
-        world.watch((key, json) -> written.add(key));
-        world.runUntil(() -> written.contains(heartbeat), 3_000);
-        written.clear();
+    @ParameterizedTest
+    @ValueSource(longs = {18_000, -3_600_000})
+    void a_short_sleep_or_a_clock_that_is_set_back_keeps_the_lock(long leap) {
+        SimMember sleeper = cluster.join(10_000, LockTerms.explicit(20_000));
+        HeldLock lock = take(sleeper);
+        Future<String> lost = lock.lost();
 
-        holder.wallLeap = 60_000;
-        world.pass(5_000);
+        sleeper.wallLeap = leap;
+        world.pass(30_000);
 
-        written.retainAll(List.of("lock:job", heartbeat));
-        assertThat(written).containsExactly("lock:job", heartbeat, "lock:job", heartbeat);
+        assertThat(lost.isComplete()).isFalse();
         assertThat(lock.isHeld()).isTrue();
     }
 
