@@ -75,7 +75,15 @@ public final class ThreeWayMerge {
                 merged.put(name, mergeValue(merged.get(name), base.get(name), member.getValue()));
             }
         }
+        // The order of a LinkedHashMap can matter to its application.
+        if (!commonNames(base, changed).equals(commonNames(changed, base))) {
+            commonNames(changed, merged).forEach(name -> merged.put(name, merged.remove(name)));
+        }
         return JsonText.object(merged);
+    }
+
+    private static List<String> commonNames(Map<String, JsonText> ordered, Map<String, JsonText> other) {
+        return ordered.keySet().stream().filter(other::containsKey).toList();
     }
 
     /** A member that the type reads under an old name could hide its change. Returns whether such names were removed. */

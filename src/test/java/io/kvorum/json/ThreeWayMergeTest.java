@@ -108,6 +108,12 @@ class ThreeWayMergeTest {
     }
 
     @Test
+    void a_member_that_the_function_has_moved_is_moved() throws IOException {
+        assertThat(edited("{'a':1.50,'b':2}", ObjectNode.class, tree -> tree.set("a", tree.remove("a"))))
+                .isEqualTo("{'b':2,'a':1.50}");
+    }
+
+    @Test
     void a_long_list_is_reordered_with_one_further_conversion() throws IOException {
         int size = 20_000;
         assertThat(edited(cart(IntStream.range(0, size)), Cart.class, cart -> Collections.reverse(cart.items())))

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
 import java.math.BigDecimal;
+import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.time.DayOfWeek;
 import java.time.Duration;
@@ -364,6 +366,17 @@ class KeysIT extends OneNode {
         String etag = kv.put("half", Value.ofJson("{\"count\": 2.5}")).etag();
         kv.update("half", Order.class, old -> old);
         assertThat(kv.getEntry("half").orElseThrow().etag()).isEqualTo(etag);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jackson-2.13", "jackson-3"})
+    void an_update_keeps_unknown_members_with_an_old_and_a_new_jackson(String library) throws IOException {
+        try (URLClassLoader application = OtherLibrariesIT.loader(library, Stream.empty());
+                Kvorum own = node.client().json(JacksonCodec.find(application)).build()) {
+            own.put(library, Value.ofJson("{\"count\":2,\"paid\":true}"));
+            own.update(library, Order.class, old -> new Order("tea", 3));
+            assertThat(own.get(library)).contains("{\"count\":3,\"paid\":true,\"item\":\"tea\"}");
+        }
     }
 
     private static <T> Value updated(Object before, Class<T> type, UnaryOperator<T> change) {

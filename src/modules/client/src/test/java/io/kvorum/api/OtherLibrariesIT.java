@@ -77,13 +77,6 @@ class OtherLibrariesIT {
             assertThat(codec.toJson(new Plain(7))).isEqualTo("{\"count\":7}");
             assertThat(codec.fromJson("{\"count\":7,\"newer\":1}", Plain.class)).isEqualTo(new Plain(7));
             assertThatThrownBy(() -> codec.fromJson("\"seven\"", Plain.class)).isInstanceOf(IOException.class);
-
-            Conversion conversion = new Conversion(codec);
-            var stored = Value.ofJson("{\"count\":7,\"newer\":1}").stored();
-            assertThat(conversion
-                            .encodeLike(stored, conversion.baseOf(new Plain(7)), new Plain(8), Plain.class)
-                            .asText())
-                    .isEqualTo("{\"count\":8,\"newer\":1}");
         }
     }
 
@@ -119,7 +112,7 @@ class OtherLibrariesIT {
         assertThat(ModuleFinder.of(jar).find("io.kvorum.api")).isPresent();
     }
 
-    private static URLClassLoader loader(String library, Stream<Path> behindIt) throws IOException {
+    static URLClassLoader loader(String library, Stream<Path> behindIt) throws IOException {
         List<URL> urls = new ArrayList<>();
         try (Stream<Path> jars = Files.list(LIBRARIES.resolve(library))) {
             for (Path path : Stream.concat(jars, behindIt).toList()) {
