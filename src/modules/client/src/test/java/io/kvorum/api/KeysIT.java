@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
 import java.math.BigDecimal;
+import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.time.DayOfWeek;
 import java.time.Duration;
@@ -351,6 +353,30 @@ class KeysIT extends OneNode {
         assertThat(updated(Value.ofJson(json), ObjectNode.class, old -> old.put("n", 2.5))
                         .text())
                 .isEqualTo(json.replace("1.50", "2.5"));
+    }
+
+    @Test
+    void an_update_keeps_the_members_that_its_type_does_not_know() {
+        String json = "{\"item\":\"tea\",\"paid\":true,\"count\":2}";
+        String more = json.replace('2', '3');
+        UnaryOperator<Order> addOne = old -> new Order(old.item(), old.count() + 1);
+        assertThat(updated(Value.ofJson(json), Order.class, addOne)).isEqualTo(Value.ofJson(more));
+        assertThat(updated(json, Order.class, addOne)).isEqualTo(updated("", String.class, old -> more));
+
+        String etag = kv.put("half", Value.ofJson("{\"count\": 2.5}")).etag();
+        kv.update("half", Order.class, old -> old);
+        assertThat(kv.getEntry("half").orElseThrow().etag()).isEqualTo(etag);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jackson-2.13", "jackson-3"})
+    void an_update_keeps_unknown_members_with_an_old_and_a_new_jackson(String library) throws IOException {
+        try (URLClassLoader application = OtherLibrariesIT.loader(library, Stream.empty());
+                Kvorum own = node.client().json(JacksonCodec.find(application)).build()) {
+            own.put(library, Value.ofJson("{\"count\":2,\"paid\":true}"));
+            own.update(library, Order.class, old -> new Order("tea", 3));
+            assertThat(own.get(library)).contains("{\"count\":3,\"paid\":true,\"item\":\"tea\"}");
+        }
     }
 
     private static <T> Value updated(Object before, Class<T> type, UnaryOperator<T> change) {

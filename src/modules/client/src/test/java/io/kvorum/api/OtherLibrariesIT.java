@@ -112,7 +112,7 @@ class OtherLibrariesIT {
         assertThat(ModuleFinder.of(jar).find("io.kvorum.api")).isPresent();
     }
 
-    private static URLClassLoader loader(String library, Stream<Path> behindIt) throws IOException {
+    static URLClassLoader loader(String library, Stream<Path> behindIt) throws IOException {
         List<URL> urls = new ArrayList<>();
         try (Stream<Path> jars = Files.list(LIBRARIES.resolve(library))) {
             for (Path path : Stream.concat(jars, behindIt).toList()) {
