@@ -5,6 +5,7 @@ A request overlaps with those that its own view makes, so no timing is involved.
 
 import asyncio
 import hashlib
+import json
 import multiprocessing
 import os
 import re
@@ -14,6 +15,7 @@ import sys
 import uuid
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from datetime import timedelta
 from pathlib import Path
 from typing import Any
@@ -37,6 +39,7 @@ from kvorum import Kvorum, KvorumError
 from kvorum.django import SessionStore
 
 PAGE = Path(__file__).parents[2] / "docs/develop/sessions.md"
+CASES = json.loads((Path(__file__).parents[2] / "clients/session-cases.json").read_text())["cases"]
 Action = Callable[[Any], object]
 
 
@@ -155,6 +158,61 @@ def test_the_engine_keeps_the_contract_of_session_base(is_async: bool) -> None:
     call(session, "clear_expired")
 
 
+@pytest.mark.parametrize("case", CASES, ids=lambda case: f"rule {case['rule']}: {case['name']}")
+def test_a_case_that_all_stores_run(kv: Kvorum, case: dict[str, Any]) -> None:
+    def load(other: SessionStore) -> SessionStore:
+        session = SessionStore(other.session_key)
+        session.keys()
+        return session
+
+    prefix = f"{uuid.uuid4().hex}:"
+    with override_settings(KVORUM={**settings.KVORUM, "prefix": prefix}):
+        first = SessionStore()
+        first.update(case["stored"])
+        first.save()
+        sessions = {request: load(first) for request in {row[0] for row in case["rows"]}}
+        for request, *step in case["rows"]:
+            session: Any = sessions[request]
+            match step:
+                case ["load", other]:
+                    sessions[request] = load(sessions[other])
+                case ["set", item, value]:
+                    session[item] = value
+                case ["assignBack", item]:
+                    session[item] = session[item]
+                case ["append", item, element]:
+                    session[item].append(element)
+                case ["remove", item]:
+                    del session[item]
+                case ["save"]:
+                    with suppress(*[] if session.exists(session.session_key) else [UpdateError]):
+                        session.save()
+                case ["saveWithoutWrite"]:
+                    before = list(kv.entries(prefix))
+                    session.save()
+                    assert [each.etag for each in kv.entries(prefix)] == [each.etag for each in before]
+                case ["changeId"]:
+                    session.cycle_key()
+                    session.save()
+                case ["logout"]:
+                    session.delete()
+                case ["expect", items]:
+                    found = load(session)
+                    assert (found.session_key and {name: value for name, value in found.items() if value is not None}) == items
+                case ["expectSessions", count]:
+                    assert sum("new-id:" not in key for key in kv.keys(prefix)) == count
+                case _:
+                    pytest.fail(f"unknown step: {step}")
+
+
+def test_an_async_assignment_counts_even_if_it_keeps_its_value(ada: str) -> None:
+    slow = SessionStore(ada)
+    async_to_sync(slow.aset)("cart", "tea")
+    get(ada, put(cart="coffee"))
+    slow.save()
+    assert get(ada).json() == {"cart": "tea"}
+
+
 def test_a_session_is_one_key_that_holds_its_signed_data_and_not_its_id(kv: Kvorum, ada: str) -> None:
     assert is_logged_in(ada) and get(ada).json() == {"cart": "tea"}
     assert signing.loads(kv.get(key_of(ada)), salt="django.contrib.sessions.SessionStore")["cart"] == "tea"
@@ -184,8 +242,63 @@ def test_a_slow_change_of_the_password_does_not_undo_a_logout(ada: str) -> None:
     assert not is_logged_in(cookie_of(response)) and not is_logged_in(ada)
 
 
-def test_a_login_that_is_sent_twice_succeeds() -> None:
-    assert is_logged_in(cookie_of(around(cookie_of(get("", put(cart="tea"))), log_in, log_in)))
+def test_a_login_that_is_sent_twice_keeps_the_cart() -> None:
+    cookie = cookie_of(around(cookie_of(get("", put(cart="tea"))), log_in, log_in))
+    assert is_logged_in(cookie) and get(cookie).json() == {"cart": "tea"}
+
+
+def test_a_rotation_of_the_secret_key_keeps_a_user_with_two_requests_logged_in(ada: str) -> None:
+    def slow(request: HttpRequest) -> None:
+        request.session.keys()
+        get(ada, auth.get_user)
+        auth.get_user(request)
+
+    with override_settings(SECRET_KEY="new", SECRET_KEY_FALLBACKS=["secret"]):
+        cookie = cookie_of(get(ada, slow))
+    with override_settings(SECRET_KEY="new"):
+        assert is_logged_in(cookie)
+
+
+def test_a_marker_has_a_key_of_its_own_and_no_session_key(kv: Kvorum, ada: str) -> None:
+    new = cookie_of(get(ada, lambda request: request.session.cycle_key()))
+    marker = kv.get_entry(key_of(ada).replace(":", ":new-id:"))
+    assert marker and f"shop-session:{marker.value}" == key_of(new)
+    assert marker.expires and 60 < (marker.expires - timezone.now()).total_seconds() < 600
+
+
+def before_first(method: str, work: Callable[[], object]) -> Any:
+    """Patches the client, so that the work runs in the middle of a change of the key."""
+    original, pending = getattr(Kvorum, method), [work]
+
+    def call(*arguments: Any, **options: Any) -> Any:
+        if pending:
+            pending.pop()()
+        return original(*arguments, **options)
+
+    return patch.object(Kvorum, method, call)
+
+
+@pytest.mark.parametrize("method", ["put_if_absent", "take"])
+def test_a_change_of_the_key_follows_what_happens_in_its_middle(method: str) -> None:
+    def moved_around(other: Action) -> Any:
+        old = cookie_of(get("", put(user="ada")))
+        with before_first(method, lambda: get(old, other)):
+            return get(cookie_of(get(old, lambda request: request.session.cycle_key()))).json()
+
+    assert moved_around(lambda request: request.session.cycle_key()) == {"user": "ada"}
+    assert moved_around(put(theme="dark")) == {"user": "ada", "theme": "dark"}
+    assert moved_around(lambda request: request.session.flush()) == {}
+    assert moved_around(lambda request: (request.session.pop("user"), request.session.cycle_key())) == {}
+
+
+def test_the_marker_of_a_failed_move_does_not_undo_a_logout(ada: str) -> None:
+    slow = SessionStore(ada)
+    slow.keys()
+    with patch.object(Kvorum, "take", side_effect=KvorumError("outage")):
+        pytest.raises(KvorumError, SessionStore(ada).cycle_key)
+    get(ada, auth.logout)
+    slow.cycle_key()
+    assert not slow.keys()
 
 
 def test_a_login_keeps_what_another_request_has_saved_meanwhile() -> None:
@@ -228,6 +341,21 @@ def test_a_request_takes_one_read_and_one_write_only_if_it_changes_the_session(a
         get(ada, put(cart="coffee"))
         get("", put(cart="tea"))
     assert [each.args[1].op for each in calls.call_args_list] == ["get", "get", "put", "put"]
+
+
+def test_saving_at_every_request_writes_only_to_renew_an_old_expiry(kv: Kvorum, ada: str) -> None:
+    def calls_of_a_request() -> list[str]:
+        with patch.object(Kvorum, "_call", autospec=True, side_effect=Kvorum._call) as calls:
+            get(ada)
+        return [each.args[1].op for each in calls.call_args_list]
+
+    with override_settings(SESSION_SAVE_EVERY_REQUEST=True):
+        assert calls_of_a_request() == ["get", "get"]
+        kv.expire(key_of(ada), ttl=14 * 86_400 - 120)
+        assert calls_of_a_request() == ["get", "put"]
+        assert_lasts(kv, ada, 14 * 86_400)
+        # The old cookie would replace the new one in the browser.
+        assert "sessionid" not in around(ada, lambda request: request.session.cycle_key(), lambda _: None).cookies
 
 
 def assert_lasts(kv: Kvorum, session_key: str, seconds: int) -> None:

@@ -24,7 +24,6 @@ __export(express_exports, {
   KvorumStore: () => KvorumStore
 });
 module.exports = __toCommonJS(express_exports);
-var import_node_crypto = require("node:crypto");
 var import_express_session = require("express-session");
 
 // src/arguments.js
@@ -62,6 +61,37 @@ function checkOptions(options, known) {
     /** @type {T} */
     copy
   );
+}
+
+// src/express/assignments.js
+var import_node_util = require("node:util");
+function takeAssigned(session) {
+  const assigned = Object.keys(session).filter(
+    (name) => name !== "cookie" && !Object.getOwnPropertyDescriptor(session, name)?.get
+  );
+  for (const name of assigned) watch(session, name);
+  Reflect.defineProperty(session, import_node_util.inspect.custom, { value: showValues });
+  return assigned;
+}
+function watch(session, name) {
+  const current = Reflect.get(session, name);
+  Reflect.defineProperty(session, name, {
+    get: () => current,
+    set(value) {
+      if (value === current && Object(value) === value) return;
+      Object.defineProperty(session, name, { value, writable: true });
+    }
+  });
+}
+function showValues() {
+  return { ...this };
+}
+
+// src/express/errors.js
+function throwServerError(error) {
+  if (!error?.problem) throw error;
+  const copy = new error.constructor(error.message, error.problem, { cause: error });
+  throw Object.assign(copy, { status: 500 });
 }
 
 // src/time.js
@@ -132,8 +162,12 @@ function lifetime(cookie, defaultTtl) {
 
 // src/express/merge.js
 var MAX_AGE_DRIFT = 100;
-function merge({ seen, own, stored }) {
-  const changes = Object.keys({ ...seen, ...own }).filter((name) => name !== "cookie" && !isEqual(seen[name], own[name])).map((name) => [name, own[name]]);
+function merge({ seen, own, assigned, stored }) {
+  const differing = Object.keys({ ...seen, ...own }).filter(
+    (name) => name !== "cookie" && !isEqual(seen[name], own[name])
+  );
+  const reassigned = assigned.filter((name) => stored[name] != null);
+  const changes = [...differing, ...reassigned].map((name) => [name, own[name]]);
   const cookie = mergeCookie(seen.cookie, own.cookie, stored.cookie);
   return {
     session: { ...stored, ...Object.fromEntries(changes), cookie },
@@ -189,11 +223,14 @@ var SessionKey = class {
     this.#seen = this.#stored();
     return this.#stored();
   }
-  /** @param {Json} session */
-  save(session) {
+  /**
+   * @param {Json} session
+   * @param {string[]} assigned the items that count as changed even if they have kept their values
+   */
+  save(session, assigned) {
     return this.#inOrder(async () => {
       if (this.#seen || !await this.#put(session, { ifAbsent: true })) {
-        await this.#update(this.#seen ?? await this.load(), session);
+        await this.#update(this.#seen ?? await this.load(), session, assigned);
       }
       this.#seen = session;
     });
@@ -203,7 +240,7 @@ var SessionKey = class {
     return this.#inOrder(async () => {
       const seen = this.#seen ?? await this.load();
       const session = { ...seen, cookie };
-      await this.#update(seen, session);
+      await this.#update(seen, session, []);
       this.#seen &&= session;
     });
   }
@@ -218,8 +255,9 @@ var SessionKey = class {
    * The client's update() would not do: it reads first, and cannot derive the expiry from the value.
    * @param {Json | undefined} seen
    * @param {Json} own
+   * @param {string[]} assigned
    */
-  async #update(seen = {}, own) {
+  async #update(seen = {}, own, assigned) {
     for (let attempt = 0; this.#entry; attempt++) {
       if (attempt === MAX_ATTEMPTS) {
         throw new Error(
@@ -227,7 +265,7 @@ var SessionKey = class {
         );
       }
       const { etag, expires, value } = this.#entry;
-      const { session, isChanged } = merge({ seen, own, stored: JSON.parse(value) });
+      const { session, isChanged } = merge({ seen, own, assigned, stored: JSON.parse(value) });
       if (!isChanged && isExpiryCurrent(expires, session.cookie, this.#defaultTtl)) return;
       if (await this.#put(session, { ifMatch: etag })) return;
       if (attempt > 0) await sleep(backoff(attempt, CONFLICT_BACKOFF), {});
@@ -257,13 +295,69 @@ var SessionKey = class {
   }
 };
 
-// src/express.js
-var DAY = 864e5;
+// src/express/namespace.js
+var import_node_crypto = require("node:crypto");
 var HASH = /^[0-9a-f]{64}$/;
 var DELETES_AT_ONCE = 500;
+var Namespace = class {
+  #kv;
+  /**
+   * @param {import('../client.js').Kvorum} kv
+   * @param {string} prefix
+   * @param {string} store the class that an error message names
+   */
+  constructor(kv, prefix, store) {
+    if (typeof kv?.getEntry !== "function") {
+      throw new TypeError(
+        `The first argument must be a client, got ${typeName(kv)}. Write new ${store}(new Kvorum(endpoints), options)`
+      );
+    }
+    checkType("prefix", prefix, "string");
+    this.#kv = kv;
+    this.prefix = prefix;
+  }
+  /**
+   * An id can be as secret as a password, and keys appear in lists, logs and backups.
+   * @param {string} id
+   */
+  nameOf(id) {
+    return this.prefix + (0, import_node_crypto.createHash)("sha256").update(id).digest("hex");
+  }
+  /**
+   * Returns undefined for the key of another store, whose prefix may begin with this one.
+   * @param {string} name
+   */
+  hashOf(name) {
+    return HASH.exec(name.slice(this.prefix.length))?.[0];
+  }
+  async names() {
+    const names = [];
+    for await (const name of this.#kv.keys(this.prefix)) {
+      if (this.hashOf(name)) names.push(name);
+    }
+    return names;
+  }
+  /**
+   * With the condition, the client can retry the delete whatever others write meanwhile.
+   * @param {string} name
+   */
+  async delete(name) {
+    await this.#kv.remove(name, "*");
+  }
+  async clear() {
+    const names = await this.names();
+    while (names.length > 0) {
+      await Promise.all(names.splice(-DELETES_AT_ONCE).map((name) => this.delete(name)));
+    }
+  }
+};
+
+// src/express.js
+var DAY = 864e5;
+var HASHED_ID = /^sha256:([0-9a-f]{64})$/;
 var KvorumStore = class extends import_express_session.Store {
   #kv;
-  #prefix;
+  #namespace;
   #ttl;
   /**
    * Where each session object was loaded or saved. Only an object without a key can create one.
@@ -271,8 +365,8 @@ var KvorumStore = class extends import_express_session.Store {
    */
   #keys = /* @__PURE__ */ new WeakMap();
   /**
-   * The end of each key's running writes. Express sends a redirect before it has saved, so the
-   * browser's next request could overtake the save.
+   * The end of each key's running writes. An application need not wait for them before it responds,
+   * so the browser's next request could overtake one.
    * @type {Map<string, Promise<void>>}
    */
   #writes = /* @__PURE__ */ new Map();
@@ -282,15 +376,9 @@ var KvorumStore = class extends import_express_session.Store {
    */
   constructor(kv, options = {}) {
     super();
-    if (typeof kv?.getEntry !== "function") {
-      throw new TypeError(
-        `The first argument must be a client, got ${typeName(kv)}. Write new KvorumStore(new Kvorum(endpoints), options)`
-      );
-    }
     const { prefix = "express-session:", ttl = DAY } = checkOptions(options, ["prefix", "ttl"]);
-    checkType("prefix", prefix, "string");
+    this.#namespace = new Namespace(kv, prefix, "KvorumStore");
     this.#kv = kv;
-    this.#prefix = prefix;
     this.#ttl = checkDuration("ttl", ttl);
   }
   /**
@@ -318,7 +406,8 @@ var KvorumStore = class extends import_express_session.Store {
   set(id, session, callback) {
     return respond(callback, async () => {
       const key = this.#keyOf(id, session);
-      await this.#track(key.name, key.save(snapshot(session)));
+      const assigned = belongsToRequest(session) ? takeAssigned(session) : [];
+      await holdResponse(session, this.#track(key.name, key.save(snapshot(session), assigned)));
     });
   }
   /**
@@ -327,43 +416,43 @@ var KvorumStore = class extends import_express_session.Store {
    * @param {Callback<void>} [callback]
    */
   touch(id, session, callback) {
-    return respond(callback, async () => this.#keyOf(id, session).touch(snapshot(session.cookie)));
+    return respond(
+      callback,
+      async () => holdResponse(session, this.#keyOf(id, session).touch(snapshot(session.cookie)))
+    );
   }
   /**
-   * @param {string} id
+   * @param {string} id a session's id, or the one that all() has returned for it
    * @param {Callback<void>} [callback]
    */
   destroy(id, callback) {
     return respond(callback, async () => {
-      const name = this.#keyName(id);
+      const hash = HASHED_ID.exec(id)?.[1];
+      const name = hash ? this.#namespace.prefix + hash : this.#keyName(id);
       await this.#track(name, this.#delete(name));
     });
   }
   /**
-   * Returns the sessions without their ids, which are not stored.
-   * @param {Callback<SessionData[]>} [callback]
+   * Ids are not stored, so each session's `id` is a hash, which only destroy() accepts.
+   * @param {Callback<(SessionData & { id: string })[]>} [callback]
    */
   all(callback) {
     return respond(callback, async () => {
       const sessions = [];
-      for await (const { key, value } of this.#kv.entries(this.#prefix)) {
-        if (this.#isOwn(key)) sessions.push(JSON.parse(value));
+      for await (const { key, value } of this.#kv.entries(this.#namespace.prefix)) {
+        const hash = this.#namespace.hashOf(key);
+        if (hash) sessions.push({ ...JSON.parse(value), id: `sha256:${hash}` });
       }
       return sessions;
     });
   }
   /** @param {Callback<number>} [callback] */
   length(callback) {
-    return respond(callback, async () => (await this.#keyNames()).length);
+    return respond(callback, async () => (await this.#namespace.names()).length);
   }
   /** @param {Callback<void>} [callback] */
   clear(callback) {
-    return respond(callback, async () => {
-      const names = await this.#keyNames();
-      while (names.length > 0) {
-        await Promise.all(names.splice(-DELETES_AT_ONCE).map((name) => this.#delete(name)));
-      }
-    });
+    return respond(callback, () => this.#namespace.clear());
   }
   /**
    * Express copies each loaded session into a new object here.
@@ -374,15 +463,13 @@ var KvorumStore = class extends import_express_session.Store {
     const session = super.createSession(request, loaded);
     const key = this.#keys.get(loaded);
     if (key) this.#keys.set(session, key);
+    takeAssigned(session);
     return session;
   }
-  /**
-   * An id is as secret as a password, and keys appear in lists, logs and backups.
-   * @param {string} id
-   */
+  /** @param {string} id */
   #keyName(id) {
     checkType("A session id", id, "string");
-    return this.#prefix + (0, import_node_crypto.createHash)("sha256").update(id).digest("hex");
+    return this.#namespace.nameOf(id);
   }
   /** @param {string} id */
   #newKey(id) {
@@ -393,33 +480,21 @@ var KvorumStore = class extends import_express_session.Store {
    * @param {SessionData} session
    */
   #keyOf(id, session) {
+    if (HASHED_ID.test(id)) {
+      throw new TypeError(
+        "An id from all() is a hash, which only destroy() accepts. Pass req.sessionID"
+      );
+    }
     const known = this.#keys.get(session);
     if (known?.name === this.#keyName(id)) return known;
     const key = this.#newKey(id);
-    if (typeof Reflect.get(session, "save") === "function") this.#keys.set(session, key);
+    if (belongsToRequest(session)) this.#keys.set(session, key);
     return key;
   }
-  /**
-   * Another application's prefix may begin with this one.
-   * @param {string} name
-   */
-  #isOwn(name) {
-    return HASH.test(name.slice(this.#prefix.length));
-  }
-  async #keyNames() {
-    const names = [];
-    for await (const name of this.#kv.keys(this.#prefix)) {
-      if (this.#isOwn(name)) names.push(name);
-    }
-    return names;
-  }
-  /**
-   * With the condition, the client can retry the delete whatever others write meanwhile.
-   * @param {string} name
-   */
+  /** @param {string} name */
   async #delete(name) {
     await this.#writes.get(name);
-    await this.#kv.remove(name, "*");
+    await this.#namespace.delete(name);
   }
   /**
    * @param {string} name
@@ -433,19 +508,22 @@ var KvorumStore = class extends import_express_session.Store {
     return write;
   }
 };
+function belongsToRequest(session) {
+  return typeof Reflect.get(session, "save") === "function";
+}
+function holdResponse(session, write) {
+  const response = Reflect.get(session, "req")?.res;
+  response?.cork?.();
+  return write.finally(() => response?.uncork?.());
+}
 function snapshot(value) {
   return value && JSON.parse(JSON.stringify(value));
 }
 function respond(callback, work) {
-  const result = work().catch((error) => Promise.reject(asServerError(error)));
+  const result = work().catch(throwServerError);
   if (callback) return void result.then((value) => callback(null, value), callback);
   result.catch((error) => console.error("kvorum: a call of the session store failed:", error));
   return result;
-}
-function asServerError(error) {
-  if (!error?.problem) return error;
-  const copy = new error.constructor(error.message, error.problem, { cause: error });
-  return Object.assign(copy, { status: 500 });
 }
 // Annotate the CommonJS export names for ESM import in node:
 0 && (module.exports = {

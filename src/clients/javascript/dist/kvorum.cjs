@@ -2848,7 +2848,7 @@ var Outbox = class {
 // src/operations.js
 var READ_OPTIONS = ["r", "linearizable"];
 var EXPIRY_OPTIONS = ["ttl", "expires", "w"];
-var ADD_OPTIONS = [...EXPIRY_OPTIONS, "min", "max"];
+var ADD_OPTIONS = [...EXPIRY_OPTIONS, "min", "max", "ifPresent"];
 var RATE_LIMIT_OPTIONS = ["rate", "per", "burst", "cost", "w"];
 var WRITE_OPTIONS = [
   ...EXPIRY_OPTIONS,
@@ -2951,10 +2951,14 @@ var Operation = class _Operation {
   toDecision({ document, error }) {
     if (!("rate" in this.#fields)) return void 0;
     if (error instanceof ConditionFailedError) {
-      const { remaining, retryAfterMs } = error.problem;
-      return { allowed: false, remaining, retryAfter: retryAfterMs };
+      const { remaining: remaining2, retryAfterMs } = error.problem;
+      const resetAfter2 = retryAfterMs + refillTime(this.#fields, this.#fields.cost ?? 1);
+      return { allowed: false, remaining: remaining2, retryAfter: retryAfterMs, resetAfter: resetAfter2 };
     }
-    return document && { allowed: true, remaining: document.remaining, retryAfter: 0 };
+    if (!document) return void 0;
+    const { remaining } = document;
+    const resetAfter = refillTime(this.#fields, remaining);
+    return { allowed: true, remaining, retryAfter: 0, resetAfter };
   }
   /** Whether a success has an entry. That of a delete has none, and need not stay in memory. */
   get hasEntry() {
@@ -3018,6 +3022,10 @@ function putEncoded(key, value, options) {
   const fields = toFields(options, WRITE_OPTIONS);
   if (value.base64 !== void 0) fields.contentType ??= "application/octet-stream";
   return new Operation("put", key, fields, value);
+}
+function refillTime({ rate, per, burst = rate }, tokens) {
+  const period = BigInt(Math.ceil(parseFloat(per)));
+  return Number(((BigInt(burst) - BigInt(tokens)) * period + BigInt(rate) - 1n) / BigInt(rate));
 }
 function toLine(fields, value) {
   const head = stringify(fields);
@@ -5439,6 +5447,9 @@ var PacingCache = class {
   }
 };
 
+// src/symbols.js
+var ADD_ENTRY = /* @__PURE__ */ Symbol.for("kvorum.addEntry");
+
 // src/transport.js
 function isNode() {
   const { node, bun, deno, electron } = globalThis.process?.versions ?? {};
@@ -5926,7 +5937,7 @@ var Kvorum = class {
   }
   /**
    * Adds atomically, and returns the sum: a number, or a bigint beyond the safe integers. Throws
-   * ConditionFailedError beyond `min` or `max`.
+   * ConditionFailedError beyond `min` or `max`, or if `ifPresent` is set and the key is missing.
    * @template {number | bigint} [T=any]
    * @param {string} key
    * @param {number | bigint} [amount]
@@ -5934,9 +5945,19 @@ var Kvorum = class {
    * @returns {Promise<T>}
    */
   async add(key, amount = 1, options = {}) {
+    return (await this[ADD_ENTRY](key, amount, options)).value;
+  }
+  /**
+   * @param {string} key
+   * @param {number | bigint} amount
+   * @param {AddOptions & CallOptions} options
+   */
+  async [ADD_ENTRY](key, amount, options) {
     const [write, call] = splitOptions(options, ADD_OPTIONS);
-    const entry = await this.#execute(Operation.add(key, amount, write), call);
-    return entry?.value;
+    return (
+      /** @type {Entry} */
+      await this.#execute(Operation.add(key, amount, write), call)
+    );
   }
   /**
    * Takes `cost` tokens from a bucket that gains `rate` in each period, up to `burst`. A refusal

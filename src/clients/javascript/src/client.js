@@ -21,6 +21,7 @@ import { PacingCache } from './pacing.js';
 import { runBatch } from './parts.js';
 import { resolveSettings } from './settings.js';
 import { Subscription } from './subscription.js';
+import { ADD_ENTRY } from './symbols.js';
 import { withAnySignal } from './time.js';
 import { fetchTransport } from './transport.js';
 import { Update } from './update.js';
@@ -177,7 +178,7 @@ export class Kvorum {
 
   /**
    * Adds atomically, and returns the sum: a number, or a bigint beyond the safe integers. Throws
-   * ConditionFailedError beyond `min` or `max`.
+   * ConditionFailedError beyond `min` or `max`, or if `ifPresent` is set and the key is missing.
    * @template {number | bigint} [T=any]
    * @param {string} key
    * @param {number | bigint} [amount]
@@ -185,9 +186,17 @@ export class Kvorum {
    * @returns {Promise<T>}
    */
   async add(key, amount = 1, options = {}) {
+    return (await this[ADD_ENTRY](key, amount, options)).value;
+  }
+
+  /**
+   * @param {string} key
+   * @param {number | bigint} amount
+   * @param {AddOptions & CallOptions} options
+   */
+  async [ADD_ENTRY](key, amount, options) {
     const [write, call] = splitOptions(options, ADD_OPTIONS);
-    const entry = await this.#execute(Operation.add(key, amount, write), call);
-    return entry?.value;
+    return /** @type {Entry} */ (await this.#execute(Operation.add(key, amount, write), call));
   }
 
   /**

@@ -2,10 +2,12 @@
 //
 // Its CommonJS bundle is separate from the client's, so it must not rely on the client's classes.
 
-import { createHash } from 'node:crypto';
 import { Store } from 'express-session';
-import { checkDuration, checkOptions, checkType, typeName } from './arguments.js';
+import { checkDuration, checkOptions, checkType } from './arguments.js';
+import { takeAssigned } from './express/assignments.js';
+import { throwServerError } from './express/errors.js';
 import { SessionKey } from './express/key.js';
+import { Namespace } from './express/namespace.js';
 
 /** @import { SessionData } from 'express-session' */
 /** @import { Kvorum } from './client.js' */
@@ -22,13 +24,13 @@ import { SessionKey } from './express/key.js';
  */
 
 const DAY = 86_400_000;
-const HASH = /^[0-9a-f]{64}$/;
-const DELETES_AT_ONCE = 500;
+/** What all() returns in place of an id, which is not stored. */
+const HASHED_ID = /^sha256:([0-9a-f]{64})$/;
 
 /** A store for express-session. A method that gets no callback returns a promise. */
 export class KvorumStore extends Store {
   #kv;
-  #prefix;
+  #namespace;
   #ttl;
   /**
    * Where each session object was loaded or saved. Only an object without a key can create one.
@@ -36,8 +38,8 @@ export class KvorumStore extends Store {
    */
   #keys = new WeakMap();
   /**
-   * The end of each key's running writes. Express sends a redirect before it has saved, so the
-   * browser's next request could overtake the save.
+   * The end of each key's running writes. An application need not wait for them before it responds,
+   * so the browser's next request could overtake one.
    * @type {Map<string, Promise<void>>}
    */
   #writes = new Map();
@@ -48,16 +50,9 @@ export class KvorumStore extends Store {
    */
   constructor(kv, options = {}) {
     super();
-    if (typeof kv?.getEntry !== 'function') {
-      throw new TypeError(
-        `The first argument must be a client, got ${typeName(kv)}. ` +
-          'Write new KvorumStore(new Kvorum(endpoints), options)',
-      );
-    }
     const { prefix = 'express-session:', ttl = DAY } = checkOptions(options, ['prefix', 'ttl']);
-    checkType('prefix', prefix, 'string');
+    this.#namespace = new Namespace(kv, prefix, 'KvorumStore');
     this.#kv = kv;
-    this.#prefix = prefix;
     this.#ttl = checkDuration('ttl', ttl);
   }
 
@@ -84,7 +79,8 @@ export class KvorumStore extends Store {
   set(id, session, callback) {
     return respond(callback, async () => {
       const key = this.#keyOf(id, session);
-      await this.#track(key.name, key.save(snapshot(session)));
+      const assigned = belongsToRequest(session) ? takeAssigned(session) : [];
+      await holdResponse(session, this.#track(key.name, key.save(snapshot(session), assigned)));
     });
   }
 
@@ -94,30 +90,34 @@ export class KvorumStore extends Store {
    * @param {Callback<void>} [callback]
    */
   touch(id, session, callback) {
-    return respond(callback, async () => this.#keyOf(id, session).touch(snapshot(session.cookie)));
+    return respond(callback, async () =>
+      holdResponse(session, this.#keyOf(id, session).touch(snapshot(session.cookie))),
+    );
   }
 
   /**
-   * @param {string} id
+   * @param {string} id a session's id, or the one that all() has returned for it
    * @param {Callback<void>} [callback]
    */
   destroy(id, callback) {
     return respond(callback, async () => {
-      const name = this.#keyName(id);
+      const hash = HASHED_ID.exec(id)?.[1];
+      const name = hash ? this.#namespace.prefix + hash : this.#keyName(id);
       await this.#track(name, this.#delete(name));
     });
   }
 
   /**
-   * Returns the sessions without their ids, which are not stored.
-   * @param {Callback<SessionData[]>} [callback]
+   * Ids are not stored, so each session's `id` is a hash, which only destroy() accepts.
+   * @param {Callback<(SessionData & { id: string })[]>} [callback]
    */
   all(callback) {
     return respond(callback, async () => {
-      /** @type {SessionData[]} */
+      /** @type {(SessionData & { id: string })[]} */
       const sessions = [];
-      for await (const { key, value } of this.#kv.entries(this.#prefix)) {
-        if (this.#isOwn(key)) sessions.push(JSON.parse(value));
+      for await (const { key, value } of this.#kv.entries(this.#namespace.prefix)) {
+        const hash = this.#namespace.hashOf(key);
+        if (hash) sessions.push({ ...JSON.parse(value), id: `sha256:${hash}` });
       }
       return sessions;
     });
@@ -125,17 +125,12 @@ export class KvorumStore extends Store {
 
   /** @param {Callback<number>} [callback] */
   length(callback) {
-    return respond(callback, async () => (await this.#keyNames()).length);
+    return respond(callback, async () => (await this.#namespace.names()).length);
   }
 
   /** @param {Callback<void>} [callback] */
   clear(callback) {
-    return respond(callback, async () => {
-      const names = await this.#keyNames();
-      while (names.length > 0) {
-        await Promise.all(names.splice(-DELETES_AT_ONCE).map((name) => this.#delete(name)));
-      }
-    });
+    return respond(callback, () => this.#namespace.clear());
   }
 
   /**
@@ -147,16 +142,14 @@ export class KvorumStore extends Store {
     const session = super.createSession(request, loaded);
     const key = this.#keys.get(loaded);
     if (key) this.#keys.set(session, key);
+    takeAssigned(session);
     return session;
   }
 
-  /**
-   * An id is as secret as a password, and keys appear in lists, logs and backups.
-   * @param {string} id
-   */
+  /** @param {string} id */
   #keyName(id) {
     checkType('A session id', id, 'string');
-    return this.#prefix + createHash('sha256').update(id).digest('hex');
+    return this.#namespace.nameOf(id);
   }
 
   /** @param {string} id */
@@ -169,37 +162,23 @@ export class KvorumStore extends Store {
    * @param {SessionData} session
    */
   #keyOf(id, session) {
+    if (HASHED_ID.test(id)) {
+      throw new TypeError(
+        'An id from all() is a hash, which only destroy() accepts. Pass req.sessionID',
+      );
+    }
     const known = this.#keys.get(session);
     if (known?.name === this.#keyName(id)) return known;
     const key = this.#newKey(id);
     // Plain data belongs to no request, so it may be stored again after a destroy().
-    if (typeof Reflect.get(session, 'save') === 'function') this.#keys.set(session, key);
+    if (belongsToRequest(session)) this.#keys.set(session, key);
     return key;
   }
 
-  /**
-   * Another application's prefix may begin with this one.
-   * @param {string} name
-   */
-  #isOwn(name) {
-    return HASH.test(name.slice(this.#prefix.length));
-  }
-
-  async #keyNames() {
-    const names = [];
-    for await (const name of this.#kv.keys(this.#prefix)) {
-      if (this.#isOwn(name)) names.push(name);
-    }
-    return names;
-  }
-
-  /**
-   * With the condition, the client can retry the delete whatever others write meanwhile.
-   * @param {string} name
-   */
+  /** @param {string} name */
   async #delete(name) {
     await this.#writes.get(name);
-    await this.#kv.remove(name, '*');
+    await this.#namespace.delete(name);
   }
 
   /**
@@ -213,6 +192,23 @@ export class KvorumStore extends Store {
     this.#writes.set(name, ended);
     return write;
   }
+}
+
+/** @param {SessionData} session */
+function belongsToRequest(session) {
+  return typeof Reflect.get(session, 'save') === 'function';
+}
+
+/**
+ * express-session withholds only a response's last byte, but a browser follows a redirect as soon as
+ * it has the headers.
+ * @param {SessionData} session
+ * @param {Promise<void>} write
+ */
+function holdResponse(session, write) {
+  const response = Reflect.get(session, 'req')?.res;
+  response?.cork?.();
+  return write.finally(() => response?.uncork?.());
 }
 
 /**
@@ -230,20 +226,9 @@ function snapshot(value) {
  * @returns {Promise<T> | undefined}
  */
 function respond(callback, work) {
-  const result = work().catch((error) => Promise.reject(asServerError(error)));
+  const result = work().catch(throwServerError);
   if (callback) return void result.then((value) => callback(null, value), callback);
   // Express drops the promise of req.session.destroy(), whose failure must not end the process.
   result.catch((error) => console.error('kvorum: a call of the session store failed:', error));
   return result;
-}
-
-/**
- * Express responds with an error's status, but a node's 401 or 413 is not the browser's fault.
- * The error is copied, because other calls of the client may have failed with the same object.
- * @param {any} error
- */
-function asServerError(error) {
-  if (!error?.problem) return error;
-  const copy = new error.constructor(error.message, error.problem, { cause: error });
-  return Object.assign(copy, { status: 500 });
 }

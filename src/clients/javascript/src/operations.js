@@ -34,7 +34,15 @@ import { parse, stringify } from './json.js';
  */
 
 /** @typedef {ExpiryOptions & VersionOptions} WriteOptions */
-/** @typedef {ExpiryOptions & { min?: number | bigint, max?: number | bigint }} AddOptions */
+
+/**
+ * @typedef {object} AddConditions
+ * @property {number | bigint} [min] add only if the sum is at least this
+ * @property {number | bigint} [max] add only if the sum is at most this
+ * @property {boolean} [ifPresent] add only if the key has a value
+ */
+
+/** @typedef {ExpiryOptions & AddConditions} AddOptions */
 
 /**
  * @typedef {object} RateLimitOptions
@@ -50,11 +58,12 @@ import { parse, stringify } from './json.js';
  * @property {boolean} allowed whether the call was admitted. If not, it has consumed nothing
  * @property {number} remaining the whole tokens left after the call
  * @property {number} retryAfter the milliseconds until the same call would be admitted; 0 if it was
+ * @property {number} resetAfter the milliseconds until the bucket is full again, rounded up
  */
 
 export const READ_OPTIONS = ['r', 'linearizable'];
 export const EXPIRY_OPTIONS = ['ttl', 'expires', 'w'];
-export const ADD_OPTIONS = [...EXPIRY_OPTIONS, 'min', 'max'];
+export const ADD_OPTIONS = [...EXPIRY_OPTIONS, 'min', 'max', 'ifPresent'];
 export const RATE_LIMIT_OPTIONS = ['rate', 'per', 'burst', 'cost', 'w'];
 export const WRITE_OPTIONS = [
   ...EXPIRY_OPTIONS,
@@ -173,9 +182,14 @@ export class Operation {
     if (!('rate' in this.#fields)) return undefined;
     if (error instanceof ConditionFailedError) {
       const { remaining, retryAfterMs } = error.problem;
-      return { allowed: false, remaining, retryAfter: retryAfterMs };
+      // After the wait, the bucket holds exactly the cost.
+      const resetAfter = retryAfterMs + refillTime(this.#fields, this.#fields.cost ?? 1);
+      return { allowed: false, remaining, retryAfter: retryAfterMs, resetAfter };
     }
-    return document && { allowed: true, remaining: document.remaining, retryAfter: 0 };
+    if (!document) return undefined;
+    const { remaining } = document;
+    const resetAfter = refillTime(this.#fields, remaining);
+    return { allowed: true, remaining, retryAfter: 0, resetAfter };
   }
 
   /** Whether a success has an entry. That of a delete has none, and need not stay in memory. */
@@ -256,6 +270,16 @@ export function putEncoded(key, value, options) {
   const fields = toFields(options, WRITE_OPTIONS);
   if (value.base64 !== undefined) fields.contentType ??= 'application/octet-stream';
   return new Operation('put', key, fields, value);
+}
+
+/**
+ * Returns how long a bucket with so many tokens takes to fill. A double would round large limits.
+ * @param {Json} limit
+ * @param {number} tokens
+ */
+function refillTime({ rate, per, burst = rate }, tokens) {
+  const period = BigInt(Math.ceil(parseFloat(per)));
+  return Number(((BigInt(burst) - BigInt(tokens)) * period + BigInt(rate) - 1n) / BigInt(rate));
 }
 
 /**

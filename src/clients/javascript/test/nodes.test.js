@@ -130,11 +130,25 @@ test('a large batch, and a list of several pages', async (t) => {
   assert.deepEqual(outcomes.map((outcome) => outcome.failure?.code ?? outcome.entry?.value), [2, 'not_a_number', 2, undefined]);
 });
 
+test('the time until a bucket is full is rounded up to milliseconds', async (t) => {
+  const kv = connect(t);
+  const limits = [{ rate: 3, per: 1000 }, { rate: 3, per: 1000, cost: 0 }, { rate: 1, per: 70.5 }, { rate: 1e15, per: 86_400_000 }];
+  const outcomes = await kv.batch(limits.map((limit) => Operation.rateLimit(newKey(), limit)));
+  assert.deepEqual(outcomes.map(({ decision }) => decision.resetAfter), [334, 0, 71, 1]);
+});
+
+test('an add with ifPresent creates no key', async (t) => {
+  const [kv, key] = [connect(t), newKey()];
+  await assert.rejects(kv.add(key, 1, { ifPresent: true }), { code: 'precondition_failed' });
+  assert.deepEqual([await kv.add(key), await kv.add(key, 2, { ifPresent: true })], [1, 3]);
+});
+
 test('the refusal of a rate limit is a decision', async (t) => {
   const [kv, key, limit] = [connect(t), newKey(), { rate: 1, per: 3_600_000, burst: 3 }];
-  assert.deepEqual(await kv.rateLimit(key, { ...limit, cost: 2 }), { allowed: true, remaining: 1, retryAfter: 0 });
-  const { allowed, remaining, retryAfter } = await kv.rateLimit(key, { ...limit, cost: 2 });
+  assert.deepEqual(await kv.rateLimit(key, { ...limit, cost: 2 }), { allowed: true, remaining: 1, retryAfter: 0, resetAfter: 7_200_000 });
+  const { allowed, remaining, retryAfter, resetAfter } = await kv.rateLimit(key, { ...limit, cost: 2 });
   assert(!allowed && remaining === 1 && retryAfter > 1_800_000 && retryAfter <= 3_600_000);
+  assert.equal(resetAfter, retryAfter + 3_600_000);
   const call = Operation.rateLimit(key, limit);
   const [first, second, , third] = await kv.batch([call, call, Operation.put(key, 7), call]);
   assert.deepEqual([first.decision.allowed, second.succeeded, second.decision.allowed], [true, true, false]);

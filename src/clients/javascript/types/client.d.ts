@@ -69,7 +69,7 @@ export class Kvorum {
     expire(key: string, options?: WriteOptions & CallOptions): Promise<boolean>;
     /**
      * Adds atomically, and returns the sum: a number, or a bigint beyond the safe integers. Throws
-     * ConditionFailedError beyond `min` or `max`.
+     * ConditionFailedError beyond `min` or `max`, or if `ifPresent` is set and the key is missing.
      * @template {number | bigint} [T=any]
      * @param {string} key
      * @param {number | bigint} [amount]
@@ -191,6 +191,12 @@ export class Kvorum {
      * running once() gets its lease and margin on top of the timeout.
      */
     close(): Promise<void>;
+    /**
+     * @param {string} key
+     * @param {number | bigint} amount
+     * @param {AddOptions & CallOptions} options
+     */
+    [ADD_ENTRY](key: string, amount: number | bigint, options: AddOptions & CallOptions): Promise<Entry<any>>;
     [Symbol.asyncDispose](): Promise<void>;
     #private;
 }
@@ -227,3 +233,4 @@ import { Mirror } from './mirror.js';
 import type { LockOptions } from './locks.js';
 import type { FencedLock } from './lock.js';
 import type { OnceOptions } from './once.js';
+import { ADD_ENTRY } from './symbols.js';

@@ -24,15 +24,19 @@ export class KvorumStore extends Store {
      */
     touch(id: string, session: SessionData, callback?: Callback<void>): Promise<void> | undefined;
     /**
-     * @param {string} id
+     * @param {string} id a session's id, or the one that all() has returned for it
      * @param {Callback<void>} [callback]
      */
     destroy(id: string, callback?: Callback<void>): Promise<void> | undefined;
     /**
-     * Returns the sessions without their ids, which are not stored.
-     * @param {Callback<SessionData[]>} [callback]
+     * Ids are not stored, so each session's `id` is a hash, which only destroy() accepts.
+     * @param {Callback<(SessionData & { id: string })[]>} [callback]
      */
-    all(callback?: Callback<SessionData[]>): Promise<SessionData[]> | undefined;
+    all(callback?: Callback<(SessionData & {
+        id: string;
+    })[]>): Promise<(SessionData & {
+        id: string;
+    })[]> | undefined;
     /** @param {Callback<number>} [callback] */
     length(callback?: Callback<number>): Promise<number> | undefined;
     /** @param {Callback<void>} [callback] */

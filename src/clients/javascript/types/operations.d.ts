@@ -28,7 +28,13 @@ export function putEncoded(key: string, value: EncodedValue, options: WriteOptio
  * @property {string} [contentType] the media type of a string or of bytes
  */
 /** @typedef {ExpiryOptions & VersionOptions} WriteOptions */
-/** @typedef {ExpiryOptions & { min?: number | bigint, max?: number | bigint }} AddOptions */
+/**
+ * @typedef {object} AddConditions
+ * @property {number | bigint} [min] add only if the sum is at least this
+ * @property {number | bigint} [max] add only if the sum is at most this
+ * @property {boolean} [ifPresent] add only if the key has a value
+ */
+/** @typedef {ExpiryOptions & AddConditions} AddOptions */
 /**
  * @typedef {object} RateLimitOptions
  * @property {number} rate the tokens gained in each period
@@ -42,6 +48,7 @@ export function putEncoded(key: string, value: EncodedValue, options: WriteOptio
  * @property {boolean} allowed whether the call was admitted. If not, it has consumed nothing
  * @property {number} remaining the whole tokens left after the call
  * @property {number} retryAfter the milliseconds until the same call would be admitted; 0 if it was
+ * @property {number} resetAfter the milliseconds until the bucket is full again, rounded up
  */
 export const READ_OPTIONS: string[];
 export const EXPIRY_OPTIONS: string[];
@@ -195,10 +202,21 @@ export type VersionOptions = {
     contentType?: string | undefined;
 };
 export type WriteOptions = ExpiryOptions & VersionOptions;
-export type AddOptions = ExpiryOptions & {
-    min?: number | bigint;
-    max?: number | bigint;
+export type AddConditions = {
+    /**
+     * add only if the sum is at least this
+     */
+    min?: number | bigint | undefined;
+    /**
+     * add only if the sum is at most this
+     */
+    max?: number | bigint | undefined;
+    /**
+     * add only if the key has a value
+     */
+    ifPresent?: boolean | undefined;
 };
+export type AddOptions = ExpiryOptions & AddConditions;
 export type RateLimitOptions = {
     /**
      * the tokens gained in each period
@@ -234,6 +252,10 @@ export type RateLimitDecision = {
      * the milliseconds until the same call would be admitted; 0 if it was
      */
     retryAfter: number;
+    /**
+     * the milliseconds until the bucket is full again, rounded up
+     */
+    resetAfter: number;
 };
 import type { EncodedValue } from './entry.js';
 import type { Result } from './call.js';

@@ -246,14 +246,18 @@ class AsyncKvorum:
         max: int | None = None,
         ttl: Duration | None = None,
         expires: datetime | None = None,
+        if_present: bool = False,
         w: Quorum | None = None,
         timeout: Duration | None = None,
     ) -> int:
         """Adds atomically, and returns the sum. A missing key counts as 0.
 
-        Raises ConditionFailedError if the sum would be beyond `min` or `max`.
+        Raises ConditionFailedError if the sum would be beyond `min` or `max`, or if `if_present`
+        is set and the key is missing.
         """
-        operation = Operation.add(key, amount, min=min, max=max, ttl=ttl, expires=expires, w=w)
+        operation = Operation.add(
+            key, amount, min=min, max=max, ttl=ttl, expires=expires, if_present=if_present, w=w
+        )
         entry = await self._call(operation, timeout)
         assert entry
         return int(entry.value)

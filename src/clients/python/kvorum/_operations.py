@@ -147,10 +147,12 @@ class Operation:
         max: int | None = None,
         ttl: Duration | None = None,
         expires: datetime | None = None,
+        if_present: bool = False,
         w: Quorum | None = None,
     ) -> Operation:
         options: Json = {"add": str(amount), "min": min, "max": max, "w": w}
         options |= expiry_options(ttl, expires)
+        options |= _condition_options(UNSET, if_absent=False, if_present=if_present)
         return Operation("patch", key, options)
 
     @staticmethod
@@ -213,7 +215,8 @@ class Outcome:
 
 
 def outcome_of(operation: Operation, result: Result) -> Outcome:
-    if "rate" in operation.options and (decision := decision_of(result)) is not None:
+    options = operation.options
+    if "rate" in options and (decision := decision_of(options, result)) is not None:
         return Outcome(operation.key, None, None, decision)
     if isinstance(result, KvorumError):
         return Outcome(operation.key, None if result.code == "not_found" else result, None)
@@ -223,8 +226,8 @@ def outcome_of(operation: Operation, result: Result) -> Outcome:
         return Outcome(operation.key, None, decode_entry(result))
     # A node does not send back what a put has written.
     written = {"value": operation.value}
-    if "contentType" in operation.options:
-        written["contentType"] = operation.options["contentType"]
+    if "contentType" in options:
+        written["contentType"] = options["contentType"]
     return Outcome(operation.key, None, decode_entry(written | result))
 
 

@@ -235,14 +235,34 @@ def test_a_large_batch_and_a_list_of_several_pages(kv: Kvorum, key: str) -> None
     ] == [2, "not_a_number", 2, None]
 
 
+def test_the_time_until_a_bucket_is_full_is_rounded_up(kv: Kvorum, key: str) -> None:
+    limits = [(3, 1, 1), (3, 1, 0), (1, 0.0705, 1), (10**15, 86_400, 1)]
+    outcomes = kv.batch(
+        Operation.rate_limit(f"{key}{index}", rate, per, cost=cost)
+        for index, (rate, per, cost) in enumerate(limits)
+    )
+    assert [each.decision.reset_after for each in outcomes] == [0.334, 0, 0.071, 0.001]
+
+
+def test_an_add_with_if_present_creates_no_key(kv: Kvorum, key: str) -> None:
+    async def add_to_existing() -> int:
+        async with AsyncKvorum(os.environ["TEST_NODES"], timeout=LONG) as client:
+            return await client.add(key, 2, if_present=True)
+
+    pytest.raises(ConditionFailedError, kv.add, key, if_present=True)
+    pytest.raises(ConditionFailedError, asyncio.run, add_to_existing())
+    assert [kv.add(key), asyncio.run(add_to_existing())] == [1, 3]
+
+
 def test_the_refusal_of_a_rate_limit_is_a_decision(kv: Kvorum, key: str) -> None:
     async def refused() -> RateLimitDecision:
         async with AsyncKvorum(os.environ["TEST_NODES"], timeout=LONG) as client:
             return await client.rate_limit(key, 3, timedelta(hours=3), cost=2)
 
-    assert kv.rate_limit(key, 1, 3600, burst=3, cost=2) == RateLimitDecision(True, 1, 0)
+    assert kv.rate_limit(key, 1, 3600, burst=3, cost=2) == RateLimitDecision(True, 1, 0, 7200)
     decision = asyncio.run(refused())
     assert not decision and decision.remaining == 1 and 1800 < decision.retry_after <= 3600
+    assert decision.reset_after == pytest.approx(decision.retry_after + 3600)
     call = Operation.rate_limit(key, 3, 3 * 3600)
     first, second, _, third = kv.batch([call, call, Operation.put(key, 7), call])
     assert first.decision and second.succeeded and not second.decision

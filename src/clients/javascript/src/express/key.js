@@ -49,11 +49,14 @@ export class SessionKey {
     return this.#stored();
   }
 
-  /** @param {Json} session */
-  save(session) {
+  /**
+   * @param {Json} session
+   * @param {string[]} assigned the items that count as changed even if they have kept their values
+   */
+  save(session, assigned) {
     return this.#inOrder(async () => {
       if (this.#seen || !(await this.#put(session, { ifAbsent: true }))) {
-        await this.#update(this.#seen ?? (await this.load()), session);
+        await this.#update(this.#seen ?? (await this.load()), session, assigned);
       }
       this.#seen = session;
     });
@@ -64,7 +67,7 @@ export class SessionKey {
     return this.#inOrder(async () => {
       const seen = this.#seen ?? (await this.load());
       const session = { ...seen, cookie };
-      await this.#update(seen, session);
+      await this.#update(seen, session, []);
       this.#seen &&= session;
     });
   }
@@ -81,8 +84,9 @@ export class SessionKey {
    * The client's update() would not do: it reads first, and cannot derive the expiry from the value.
    * @param {Json | undefined} seen
    * @param {Json} own
+   * @param {string[]} assigned
    */
-  async #update(seen = {}, own) {
+  async #update(seen = {}, own, assigned) {
     for (let attempt = 0; this.#entry; attempt++) {
       if (attempt === MAX_ATTEMPTS) {
         throw new Error(
@@ -91,7 +95,7 @@ export class SessionKey {
         );
       }
       const { etag, expires, value } = this.#entry;
-      const { session, isChanged } = merge({ seen, own, stored: JSON.parse(value) });
+      const { session, isChanged } = merge({ seen, own, assigned, stored: JSON.parse(value) });
       if (!isChanged && isExpiryCurrent(expires, session.cookie, this.#defaultTtl)) return;
       if (await this.#put(session, { ifMatch: etag })) return;
       if (attempt > 0) await sleep(backoff(attempt, CONFLICT_BACKOFF), {});

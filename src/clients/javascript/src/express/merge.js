@@ -1,4 +1,5 @@
 // How a request's changes to a session apply to a version that another request may have saved.
+// All stores run the cases in session-cases.json.
 
 /** @import { Json } from '../errors.js' */
 
@@ -6,15 +7,18 @@
 const MAX_AGE_DRIFT = 100;
 
 /**
- * Applies the properties that differ between `seen` and `own` to `stored`. A mere renewal of the
- * cookie does not count as a change.
- * @param {{ seen: Json, own: Json, stored: Json }} versions
+ * Applies the items that were assigned, or that differ between `seen` and `own`, to `stored`. A mere
+ * renewal of the cookie does not count as a change.
+ * @param {{ seen: Json, own: Json, assigned: string[], stored: Json }} versions
  * @returns {{ session: Json, isChanged: boolean }}
  */
-export function merge({ seen, own, stored }) {
-  const changes = Object.keys({ ...seen, ...own })
-    .filter((name) => name !== 'cookie' && !isEqual(seen[name], own[name]))
-    .map((name) => [name, own[name]]);
+export function merge({ seen, own, assigned, stored }) {
+  const differing = Object.keys({ ...seen, ...own }).filter(
+    (name) => name !== 'cookie' && !isEqual(seen[name], own[name]),
+  );
+  // Another request's removal may be a logout, which only a new value replaces.
+  const reassigned = assigned.filter((name) => stored[name] != null);
+  const changes = [...differing, ...reassigned].map((name) => [name, own[name]]);
   const cookie = mergeCookie(seen.cookie, own.cookie, stored.cookie);
   return {
     session: { ...stored, ...Object.fromEntries(changes), cookie },

@@ -7,6 +7,7 @@ import { EventEmitter, once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { test } from 'node:test';
+import { inspect } from 'node:util';
 import express from 'express';
 import session from 'express-session';
 import { KvorumError, RejectedError } from 'kvorum';
@@ -112,7 +113,11 @@ test('the store keeps the contract of express-session, and leaves longer prefixe
   await call(store, 'set', 'b', alan);
   await call(store, 'touch', 'b', { ...ada, cookie: { expires: new Date(Date.now() + HOUR) } });
   await call(store, 'set', 'expired', { cookie: { expires: new Date(Date.now() - 1) } });
-  assert.deepEqual(new Set((await call(store, 'all')).map(dataOf)), new Set([ada, alan].map(dataOf)));
+  const hashed = (/** @type {string} */ id) => `sha256:${createHash('sha256').update(id).digest('hex')}`;
+  const listed = [{ ...ada, id: hashed('a') }, { ...alan, id: hashed('b') }];
+  assert.deepEqual(new Set((await call(store, 'all')).map(dataOf)), new Set(listed.map(dataOf)));
+  assert.equal(await call(store, 'get', hashed('a')), null);
+  await assert.rejects(call(store, 'set', hashed('a'), alan), /only destroy\(\) accepts/);
   assert.equal(await call(store, 'length'), 2);
   await call(store, 'clear');
   assert.deepEqual([await store.length(), await neighbour.length()], [0, 1]);
@@ -203,6 +208,29 @@ test("a slow request's saves keep what another has added, changed and deleted", 
     req.session.step = 2;
   });
   assert.deepEqual((await request(cookie)).data, { theme: 'dark', cart: 'tea', seen: true, step: 2 });
+});
+
+test('an assignment counts after a deletion, a reload or the first save too', async (t) => {
+  const { store, request } = await shop(t);
+  /** @type {Handler[]} */
+  const beginnings = [() => {}, (req) => delete req.session.role, (req) => call(req.session, 'reload')];
+  for (const begin of beginnings) {
+    const { cookie } = await request('', async (req, res) => {
+      await call(Object.assign(req.session, { org: 'A', role: 'viewer' }), 'save');
+      await begin(req, res);
+      await call(store, 'set', req.sessionID, { org: 'C', role: 'admin', cookie: req.session.cookie });
+      Object.assign(req.session, { org: 'B', role: 'viewer' });
+    });
+    assert.deepEqual((await request(cookie)).data, { org: 'B', role: 'viewer' });
+  }
+});
+
+test('a session can be cloned and logged like a plain object', async (t) => {
+  const { request, cookie } = await shop(t);
+  await request(cookie, (req) => {
+    assert.equal(structuredClone(req.session).user, 'ada');
+    assert.match(inspect(req.session), /user: 'ada'/);
+  });
 });
 
 test('twelve requests at once all save their changes', async (t) => {

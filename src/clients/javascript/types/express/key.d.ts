@@ -14,8 +14,11 @@ export class SessionKey {
     name: string;
     /** @returns {Promise<Json | undefined>} */
     load(): Promise<Json | undefined>;
-    /** @param {Json} session */
-    save(session: Json): Promise<void>;
+    /**
+     * @param {Json} session
+     * @param {string[]} assigned the items that count as changed even if they have kept their values
+     */
+    save(session: Json, assigned: string[]): Promise<void>;
     /** @param {Json | undefined} cookie */
     touch(cookie: Json | undefined): Promise<void>;
     #private;

@@ -1,12 +1,13 @@
 /**
- * Applies the properties that differ between `seen` and `own` to `stored`. A mere renewal of the
- * cookie does not count as a change.
- * @param {{ seen: Json, own: Json, stored: Json }} versions
+ * Applies the items that were assigned, or that differ between `seen` and `own`, to `stored`. A mere
+ * renewal of the cookie does not count as a change.
+ * @param {{ seen: Json, own: Json, assigned: string[], stored: Json }} versions
  * @returns {{ session: Json, isChanged: boolean }}
  */
-export function merge({ seen, own, stored }: {
+export function merge({ seen, own, assigned, stored }: {
     seen: Json;
     own: Json;
+    assigned: string[];
     stored: Json;
 }): {
     session: Json;
