@@ -16,8 +16,8 @@ from django.urls import path
 def run_sample(page: str, index: int) -> dict[str, Any]:
     names: dict[str, Any] = {}
     code = re.findall(r"(?s)```python\n(.*?)```", (Path(__file__).parents[2] / "docs/develop" / page).read_text())[index]
-    exec(re.sub(r'localhost:8080[^"]*', os.environ["TEST_NODES"], code).replace("shop", os.environ["TEST_PREFIX"]), {}, names)
-    return names
+    exec(re.sub(r'localhost:8080[^"]*', os.environ["TEST_NODES"], code).replace("shop", os.environ["TEST_PREFIX"]), names)
+    return {name: value for name, value in names.items() if name[0].isupper()}
 
 
 settings.configure(

@@ -109,7 +109,7 @@ def test_clear_leaves_other_prefixes_alone() -> None:
 
 
 @pytest.mark.parametrize(("prefix", "size", "code"), [("small:", 100_000, "quota_exceeded"), ("large:", 2 << 20, "too_large")])
-def test_a_value_without_room_is_skipped_and_evicts_the_old_one(caplog: pytest.LogCaptureFixture, prefix: str, size: int, code: str) -> None:
+def test_a_value_without_room_evicts_the_old_one(caplog: pytest.LogCaptureFixture, prefix: str, size: int, code: str) -> None:
     cache, large = cache_of(OPTIONS={"prefix": prefix}), os.urandom(size)
     cache.set_many({"a": "old", "b": "old"})
     with patch("kvorum.django._cache.time") as clock:

@@ -4,7 +4,7 @@
 import { createRequire } from 'node:module';
 import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
-import { expressCall, kvorumStore, redisStore } from './express-calls.mjs';
+import { expressCall, kvorumStores, redisStores } from './express-calls.mjs';
 import { kvorumCall } from './kvorum-calls.mjs';
 import { redisCall } from './redis-calls.mjs';
 import { Row } from './row.mjs';
@@ -17,10 +17,8 @@ import { Row } from './row.mjs';
  */
 async function connect([client, address, path]) {
   if (client === 'express' || client === 'connect-redis') {
-    /** @type {unknown} */
-    let store;
-    // A build that has no store fails only in its rows.
-    return async (row) => expressCall((store ??= client === 'express' ? kvorumStore(address, path) : await redisStore(address)), row);
+    const stores = client === 'express' ? kvorumStores(address, path) : await redisStores(address);
+    return (row) => expressCall(stores, row);
   }
   if (client === 'ioredis') {
     const Redis = createRequire(import.meta.url)('ioredis');

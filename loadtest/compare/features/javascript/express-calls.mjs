@@ -1,4 +1,4 @@
-// A request through the middleware of express-session, with Kvorum's store or with connect-redis.
+// A request through the middleware of express-session or express-rate-limit, with Kvorum's stores or with those for Redis.
 
 import assert from 'node:assert/strict';
 import { IncomingMessage, ServerResponse } from 'node:http';
@@ -7,22 +7,60 @@ import { Socket } from 'node:net';
 
 /** @import { Call, Row } from './row.mjs' */
 
+/** @typedef {{ sessions: () => unknown, limits: () => unknown }} Stores */
+
 const require = createRequire(import.meta.url);
 const HOUR = 3_600_000;
 
 /**
  * @param {string} address
  * @param {string} path the entry point of Kvorum's client
+ * @returns {Stores} A build that lacks a store fails only in its rows.
  */
-export function kvorumStore(address, path) {
+export function kvorumStores(address, path) {
   const fromPackage = createRequire(path);
-  return new (fromPackage('kvorum/express').KvorumStore)(new (fromPackage('kvorum').Kvorum)(address));
+  const kv = new (fromPackage('kvorum').Kvorum)(address);
+  return {
+    sessions: () => new (fromPackage('kvorum/express').KvorumStore)(kv),
+    limits: () => new (fromPackage('kvorum/express-rate-limit').KvorumRateLimitStore)(kv),
+  };
 }
 
-/** @param {string} port */
-export async function redisStore(port) {
+/**
+ * @param {string} port
+ * @returns {Promise<Stores>}
+ */
+export async function redisStores(port) {
   const client = await require('redis').createClient({ url: `redis://127.0.0.1:${port}` }).connect();
-  return new (require('connect-redis').RedisStore)({ client });
+  const sendCommand = (/** @type {string[]} */ ...words) => client.sendCommand(words);
+  return {
+    sessions: () => new (require('connect-redis').RedisStore)({ client }),
+    limits: () => new (require('rate-limit-redis').RedisStore)({ sendCommand }),
+  };
+}
+
+/**
+ * @param {Stores} stores
+ * @param {Row} row
+ * @returns {Promise<Call>}
+ */
+export async function expressCall(stores, row) {
+  return row.call === 'limit-request' ? limitCall(stores.limits(), row) : sessionCall(stores.sessions(), row);
+}
+
+/**
+ * @param {unknown} store
+ * @param {Row} row
+ * @returns {Call}
+ */
+function limitCall(store, row) {
+  const limiter = require('express-rate-limit').rateLimit({ store, windowMs: HOUR, limit: Number.MAX_SAFE_INTEGER, keyGenerator: () => row.key, validate: false });
+  const socket = new Socket();
+  return () =>
+    new Promise((resolve, reject) => {
+      const req = new IncomingMessage(socket);
+      limiter(req, new ServerResponse(req), (/** @type {unknown} */ error) => (error ? reject(error) : resolve(undefined)));
+    });
 }
 
 /**
@@ -30,7 +68,7 @@ export async function redisStore(port) {
  * @param {Row} row
  * @returns {Promise<Call>}
  */
-export async function expressCall(store, row) {
+async function sessionCall(store, row) {
   const sessions = require('express-session')({ store, secret: 'secret', resave: false, saveUninitialized: false, cookie: { maxAge: HOUR } });
   const socket = new Socket();
   let visits = 0;

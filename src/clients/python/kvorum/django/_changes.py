@@ -14,7 +14,7 @@ class Changes:
     own: Json
     # The items that were assigned in between, whatever their values.
     assigned: Set[str]
-    # Items are compared as serialized, because Python's equality would miss a change from 1 to True.
+    # Items are compared as serialized. Python's equality would miss a change from 1 to True.
     dumps: Callable[[Json], object]
 
     def apply_to(self, stored: Json) -> Json:
@@ -27,14 +27,15 @@ class Changes:
         return merged
 
     def apply_beside(self, successor: Json) -> Json:
-        """For a session that another request has moved. No value comes from its successor."""
-        return self.apply_to(
-            {
-                name: value
-                for name, value in self.seen.items()
-                if name in successor and (successor[name] is not None or value is None)
-            }
-        )
+        """For a session whose key is gone. No value comes from the session that has replaced it."""
+        gone = {
+            name
+            for name, value in self.seen.items()
+            if name not in successor or (successor[name] is None and value is not None)
+        }
+        merged = self.apply_to({name: self.seen[name] for name in self.seen if name not in gone})
+        # A change in place, such as a refreshed token inside the user, must not undo a logout.
+        return {name: merged[name] for name in merged if name not in gone - self.assigned}
 
     def would_alter(self, stored: Json) -> bool:
         return self.dumps(self.apply_to(stored)) != self.dumps(stored)

@@ -57,9 +57,10 @@ class SessionStore(SessionBase):
     def __setitem__(self, key: str, value: Any) -> None:
         self.update({key: value})
 
-    def update(self, dict_: Any) -> None:
+    # Django's stubs claim that a session is a dict.
+    def update(self, dict_: Any) -> None:  # type: ignore[override]
         items = dict(dict_)
-        # Assigning an item's own object back is no change. Equal scalars may be one object by chance.
+        # Assigning an item's own object back is no change. Equal scalars may share an object.
         self._assigned |= {
             name
             for name, value in items.items()
