@@ -3024,7 +3024,7 @@ function putEncoded(key, value, options) {
   return new Operation("put", key, fields, value);
 }
 function refillTime({ rate, per, burst = rate }, tokens) {
-  const period = BigInt(Math.ceil(parseFloat(per)));
+  const period = BigInt(parseInt(per));
   return Number(((BigInt(burst) - BigInt(tokens)) * period + BigInt(rate) - 1n) / BigInt(rate));
 }
 function toLine(fields, value) {

@@ -278,7 +278,7 @@ export function putEncoded(key, value, options) {
  * @param {number} tokens
  */
 function refillTime({ rate, per, burst = rate }, tokens) {
-  const period = BigInt(Math.ceil(parseFloat(per)));
+  const period = BigInt(parseInt(per));
   return Number(((BigInt(burst) - BigInt(tokens)) * period + BigInt(rate) - 1n) / BigInt(rate));
 }
 

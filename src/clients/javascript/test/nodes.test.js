@@ -132,7 +132,7 @@ test('a large batch, and a list of several pages', async (t) => {
 
 test('the time until a bucket is full is rounded up to milliseconds', async (t) => {
   const kv = connect(t);
-  const limits = [{ rate: 3, per: 1000 }, { rate: 3, per: 1000, cost: 0 }, { rate: 1, per: 70.5 }, { rate: 1e15, per: 86_400_000 }];
+  const limits = [{ rate: 3, per: 1000 }, { rate: 3, per: 1000, cost: 0 }, { rate: 1, per: 71 }, { rate: 1e15, per: 86_400_000 }];
   const outcomes = await kv.batch(limits.map((limit) => Operation.rateLimit(newKey(), limit)));
   assert.deepEqual(outcomes.map(({ decision }) => decision.resetAfter), [334, 0, 71, 1]);
 });

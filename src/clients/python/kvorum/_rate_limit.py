@@ -1,6 +1,5 @@
 """The decision of a rate limit, which the node makes."""
 
-import math
 from dataclasses import dataclass
 
 from ._errors import ConditionFailedError, Json, KvorumError, Result
@@ -37,5 +36,5 @@ def decision_of(limit: Json, result: Result) -> RateLimitDecision | None:
 
 def _refill_millis(limit: Json, *, tokens: int) -> int:
     """How long a bucket with so many tokens takes to fill. A float would round large limits."""
-    rate, period = int(limit["rate"]), math.ceil(float(limit["per"].removesuffix("ms")))
+    rate, period = int(limit["rate"]), int(float(limit["per"].removesuffix("ms")))
     return ((int(limit.get("burst", rate)) - tokens) * period + rate - 1) // rate

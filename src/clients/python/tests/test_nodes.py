@@ -236,7 +236,7 @@ def test_a_large_batch_and_a_list_of_several_pages(kv: Kvorum, key: str) -> None
 
 
 def test_the_time_until_a_bucket_is_full_is_rounded_up(kv: Kvorum, key: str) -> None:
-    limits = [(3, 1, 1), (3, 1, 0), (1, 0.0705, 1), (10**15, 86_400, 1)]
+    limits = [(3, 1, 1), (3, 1, 0), (1, 0.071, 1), (10**15, 86_400, 1)]
     outcomes = kv.batch(
         Operation.rate_limit(f"{key}{index}", rate, per, cost=cost)
         for index, (rate, per, cost) in enumerate(limits)

@@ -1,6 +1,5 @@
 // A CommonJS application must find the declarations too. This file is compiled, and never run.
 
-import { rateLimit } from 'express-rate-limit';
 import session from 'express-session';
 import { Kvorum, type Settings } from 'kvorum';
 import { KvorumStore } from 'kvorum/express';
@@ -10,4 +9,4 @@ export const connect = (settings: Settings): Kvorum => new Kvorum('localhost:808
 
 export const sessions = (kv: Kvorum) => session({ store: new KvorumStore(kv, { ttl: 1000 }), secret: 'secret' });
 
-export const limiter = (kv: Kvorum) => rateLimit({ store: new KvorumRateLimitStore(kv) });
+export const hits = async (kv: Kvorum): Promise<number> => (await new KvorumRateLimitStore(kv).increment('ada')).totalHits;
