@@ -29,6 +29,8 @@ settings.configure(
     MIDDLEWARE=["django.contrib.sessions.middleware.SessionMiddleware"],
     REST_FRAMEWORK={"DEFAULT_AUTHENTICATION_CLASSES": [], "UNAUTHENTICATED_USER": None},
 )
+for options in settings.KVORUM, *(each.setdefault("OPTIONS", {}) for each in settings.CACHES.values()):
+    options["timeout"] = 30
 application = get_wsgi_application()
 # The workers are forked from a process that has used its client.
 cache.set("visits", 0)

@@ -62,7 +62,7 @@ class KvorumCache(BaseCache):
         skipped = [key for key, failure in failures.items() if failure and self._skips(failure)]
         if skipped:
             self.delete_many(skipped, version)
-        _raise_first(failure for key, failure in failures.items() if key not in skipped)
+        _raise_first(each for each in failures.values() if each and not self._skips(each))
         return skipped
 
     def add(
