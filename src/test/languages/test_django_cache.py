@@ -21,7 +21,7 @@ from asgiref.sync import async_to_sync
 from django.core.cache import CacheHandler, CacheKeyWarning
 from django.core.exceptions import ImproperlyConfigured
 
-from kvorum import Kvorum, KvorumError, RejectedError
+from kvorum import Kvorum, KvorumError, Outcome, RejectedError, UnavailableError
 from kvorum.django import KvorumCache
 
 WORKERS = 3
@@ -130,6 +130,12 @@ def test_an_outage_is_an_error_and_never_a_miss() -> None:
         for method in "set", "add", "get_or_set":
             pytest.raises(KvorumError, getattr(cache, method), "a", 1)
         pytest.raises(KvorumError, cache.clear)
+
+
+def test_a_put_that_fails_for_another_reason_is_not_skipped() -> None:
+    failed = Outcome("a", UnavailableError("no majority"), None)
+    with patch.object(Kvorum, "batch", side_effect=[[failed], []]):
+        pytest.raises(UnavailableError, cache_of().set, "a", 1)
 
 
 def test_the_backends_of_all_threads_share_a_client() -> None:

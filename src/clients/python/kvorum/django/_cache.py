@@ -24,7 +24,18 @@ _MISSING = object()
 _clusters: dict[str, Cluster] = {}
 
 
+def _on_thread(method: str) -> Any:
+    async def call(self: BaseCache, *arguments: Any, **keywords: Any) -> Any:
+        return await sync_to_async(getattr(self, method))(*arguments, **keywords)
+
+    return call
+
+
 class KvorumCache(BaseCache):
+    # Django's own versions of these make one call for each key, or are not atomic.
+    aget_many, aset_many, adelete_many = map(_on_thread, ("get_many", "set_many", "delete_many"))
+    aget_or_set, aincr = map(_on_thread, ("get_or_set", "incr"))
+
     def __init__(self, location: str | Iterable[str], params: Json) -> None:
         super().__init__(params)
         if not location:
@@ -108,22 +119,6 @@ class KvorumCache(BaseCache):
         keys = filter(is_own, self._kv.keys(self._prefix))
         while part := list(islice(keys, _DELETES_AT_ONCE)):
             self._delete(part)
-
-    # Django's own versions of these make one call for each key, or are not atomic.
-    async def aget_many(self, *arguments: Any, **keywords: Any) -> dict[Any, Any]:
-        return await sync_to_async(self.get_many)(*arguments, **keywords)
-
-    async def aset_many(self, *arguments: Any, **keywords: Any) -> list[Any]:
-        return await sync_to_async(self.set_many)(*arguments, **keywords)
-
-    async def adelete_many(self, *arguments: Any, **keywords: Any) -> None:
-        await sync_to_async(self.delete_many)(*arguments, **keywords)
-
-    async def aget_or_set(self, *arguments: Any, **keywords: Any) -> Any:
-        return await sync_to_async(self.get_or_set)(*arguments, **keywords)
-
-    async def aincr(self, *arguments: Any, **keywords: Any) -> int:
-        return await sync_to_async(self.incr)(*arguments, **keywords)
 
     def _key(self, key: Any, version: int | None) -> str:
         return self._prefix + hashed(self.make_and_validate_key(key, version))
