@@ -37,7 +37,7 @@ final class PaxosMutants {
                     .in(
                             PROPOSER,
                             "Accept accept = new",
-                            "if (!change.standsIn(proposed)) { return Future.succeededFuture(new Learned(new ReadAnswer(key, proposed, null), true)); } Accept accept = new")
+                            "if (!change.hasSuccess()) { return Future.succeededFuture(new Learned(new ReadAnswer(key, proposed, null), true)); } Accept accept = new")
                     .caughtByTest(
                             SCHEDULES + "#plain_write_that_is_not_later_than_the_promise_is_not_replicated",
                             "a write must stay on one replica"),

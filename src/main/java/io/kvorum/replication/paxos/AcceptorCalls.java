@@ -31,7 +31,7 @@ import java.util.function.ToIntFunction;
  */
 final class AcceptorCalls {
     private final String key;
-    private final Change change;
+    private final ReceiptBatch change;
     private final ToIntFunction<QuorumSpec> w;
     private final long deadlineNanos;
     private final ProposerContext context;
@@ -62,7 +62,8 @@ final class AcceptorCalls {
         }
     }
 
-    AcceptorCalls(String key, Change change, ToIntFunction<QuorumSpec> w, long deadlineNanos, ProposerContext context) {
+    AcceptorCalls(
+            String key, ReceiptBatch change, ToIntFunction<QuorumSpec> w, long deadlineNanos, ProposerContext context) {
         this.key = key;
         this.change = change;
         this.w = w;

@@ -3,7 +3,7 @@ package io.kvorum.replication.paxos;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.paxos.Acceptor;
-import io.kvorum.replication.paxos.Change.Round;
+import io.kvorum.replication.paxos.ReceiptBatch.Round;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;

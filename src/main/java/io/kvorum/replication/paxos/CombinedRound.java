@@ -36,7 +36,7 @@ final class CombinedRound {
     private final Proposer proposer;
     private final AcceptorCalls acceptors;
     private final String key;
-    private final Change change;
+    private final ReceiptBatch change;
     private final ProposerContext context;
     private final String self;
     private final Promise<Void> majorityPromised = Promise.promise();
@@ -46,7 +46,8 @@ final class CombinedRound {
     /** How many acceptors wait for {@link #majorityPromised}. */
     private int waiting;
 
-    CombinedRound(Proposer proposer, AcceptorCalls acceptors, String key, Change change, ProposerContext context) {
+    CombinedRound(
+            Proposer proposer, AcceptorCalls acceptors, String key, ReceiptBatch change, ProposerContext context) {
         this.proposer = proposer;
         this.acceptors = acceptors;
         this.key = key;

@@ -2,7 +2,7 @@ package io.kvorum.replication.paxos;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.replication.paxos.Change.Round;
+import io.kvorum.replication.paxos.ReceiptBatch.Round;
 import io.kvorum.version.Dot;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Receipt;

@@ -238,7 +238,7 @@ public final class RetryableWrite {
             widenWindow();
             return ++refusedIds <= MAX_REFUSED_IDS ? Next.RESEND : Next.RETRY;
         }
-        if (id != null && doubtful == 0 && (code == FailureCode.NEEDS_LWW || code == FailureCode.LEVEL_NOT_REACHED)) {
+        if (id != null && doubtful == 0 && code == FailureCode.NEEDS_LWW) {
             refusedIds = MAX_REFUSED_IDS;
             return Next.RESEND;
         }
