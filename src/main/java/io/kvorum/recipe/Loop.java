@@ -18,6 +18,10 @@ record Loop(KvClient client, Clock clock, Scheduler scheduler, Entropy entropy) 
     /** The average time between a client's polls, however many keys it waits for. This leaves capacity for its renewals. */
     private static final long MILLIS_BETWEEN_POLLS = 2;
 
+    Stopwatch startStopwatch() {
+        return new Stopwatch(clock::machineMillis, clock::nanoTime);
+    }
+
     boolean retriesWrites() {
         return !(client instanceof RetrySettings settings) || settings.retriesWrites();
     }

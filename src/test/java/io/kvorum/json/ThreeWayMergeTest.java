@@ -13,7 +13,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.NavigableSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -37,7 +37,7 @@ class ThreeWayMergeTest {
 
     record Cart(List<Item> items) {}
 
-    record Shelf(TreeSet<Item> items) {}
+    record Shelf(NavigableSet<Item> items) {}
 
     private <T> String updated(String stored, Class<T> type, UnaryOperator<T> change) throws IOException {
         T argument = MAPPER.readValue(json(stored), type);

@@ -43,7 +43,7 @@ final class ClientMutants {
                     .in("client/failover/RetryBudget.java", "left - RETRY_COST", "left")
                     .caughtByTest("client.failover.RetryBudgetTest", NO_CLIENT),
             Mutant.of("lease-counts-from-the-response", "A slow renewal lets the holder outlast its key.")
-                    .in(LEASE, " age = sent;", " age = new Stopwatch(loop.clock());")
+                    .in(LEASE, " age = sent;", " age = loop.startStopwatch();")
                     .caughtByTest(LEASES, NO_CLIENT),
             Mutant.of("paused-holder-keeps-its-lease", "A lease lasts until its timer fires, however late that is.")
                     .in(LEASE, "return state != State.ENDED && hasTimeLeft();", "return state != State.ENDED;")

@@ -1,6 +1,6 @@
 package io.kvorum.vertx.cluster;
 
-import io.kvorum.runtime.Stopwatch;
+import io.kvorum.recipe.Stopwatch;
 
 /** The time in which nobody can find this member's heartbeat silent for long enough to take its locks. Thread-safe. */
 final class HeartbeatLease {

@@ -3,7 +3,7 @@ package io.kvorum.vertx.cluster;
 import io.kvorum.recipe.LockHandle;
 import io.kvorum.recipe.LockHeldException;
 import io.kvorum.recipe.LockOptions;
-import io.kvorum.runtime.Stopwatch;
+import io.kvorum.recipe.Stopwatch;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
@@ -149,7 +149,7 @@ final class HeldLock implements LockHandle {
         if (isOver) {
             return Future.succeededFuture();
         }
-        Stopwatch sinceSent = new Stopwatch(scheduler);
+        Stopwatch sinceSent = scheduler.startStopwatch();
         return keys.writeLock(expected, sent, true).compose(written -> {
             if (written == null) {
                 return keys.readLock().compose(read -> changed(read, sent));

@@ -1,18 +1,19 @@
 package io.kvorum.vertx.cluster;
 
-import io.kvorum.port.Clock;
+import io.kvorum.recipe.Stopwatch;
 import io.vertx.core.Future;
 
 /** The time of the member's event loop. */
-interface LoopTimers extends Clock {
+interface LoopTimers {
     /** With 0, succeeds once the tasks that are already queued have run. */
     Future<Void> after(long millis);
+
+    long wallMillis();
 
     /** Never jumps. Any thread may call it. */
     long monotonicMillis();
 
-    @Override
-    default long nanoTime() {
-        return monotonicMillis() * 1_000_000;
+    default Stopwatch startStopwatch() {
+        return new Stopwatch(this::wallMillis, () -> monotonicMillis() * 1_000_000);
     }
 }

@@ -1,7 +1,7 @@
 package io.kvorum.vertx.cluster;
 
 import io.kvorum.recipe.LockHeldException;
-import io.kvorum.runtime.Stopwatch;
+import io.kvorum.recipe.Stopwatch;
 import io.vertx.core.Future;
 import java.util.Objects;
 import java.util.concurrent.TimeoutException;
@@ -96,7 +96,7 @@ final class OwnerAcquisition {
     }
 
     private Future<HeldLock> write(SharedStore.Read lock) {
-        Stopwatch sent = new Stopwatch(scheduler);
+        Stopwatch sent = scheduler.startStopwatch();
         return keys.writeLock(lock.etag(), terms, false).compose(written -> {
             if (written == null) {
                 return heldBy("another client");

@@ -2,7 +2,7 @@ package io.kvorum.vertx.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.kvorum.runtime.Stopwatch;
+import io.kvorum.recipe.Stopwatch;
 import io.kvorum.vertx.cluster.Segment.Subscription;
 import io.vertx.core.Future;
 import io.vertx.core.spi.cluster.NodeInfo;
@@ -172,7 +172,7 @@ final class Publisher {
     }
 
     private Future<Void> heartbeat(List<Long> revisions, List<String> closingMembers) {
-        Stopwatch sent = new Stopwatch(scheduler);
+        Stopwatch sent = scheduler.startStopwatch();
         Heartbeat heartbeat = new Heartbeat(++sequence, info, revisions, timeoutMillis, closingMembers);
         return store.put(Heartbeat.PREFIX + id, heartbeat.toJson()).andThen(put -> {
             if (put.succeeded()) {
