@@ -44,6 +44,11 @@ record CacheSlot(CacheKey key, String primaryEtag) {
         return Value.ofBytes(bytes, "application/octet-stream" + owner() + fields());
     }
 
+    /** An entry that counts as a miss for every key, and only gives its slot an ETag. */
+    static Value lease() {
+        return Value.ofBytes(new byte[0], "application/octet-stream;pending=fill");
+    }
+
     /** An entry that counts as a miss, and names the bytes that a transaction will store. */
     Value placeholder(byte[] bytes) {
         return Value.ofBytes(new byte[0], placeholderType(bytes));

@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -38,7 +39,7 @@ final class CacheStore {
     /** An eviction leaves overflow entries behind, so they expire even in a cache without a TTL. */
     private static final Duration OVERFLOW_TTL = Duration.ofDays(1);
 
-    /** A transaction that takes longer only evicts its entries. */
+    /** For leases too. A transaction that takes longer only evicts its entries, and fills none. */
     private static final WriteOptions PLACEHOLDER = WriteOptions.DEFAULT.ttl(Duration.ofMinutes(10));
 
     private final Kvorum kv;
@@ -61,6 +62,16 @@ final class CacheStore {
         }
     }
 
+    /** The version of a slot that a fill may replace. Any eviction or write of the slot ends it. */
+    record Lease(CacheSlot slot, String etag) {}
+
+    /** The slot of a key, and what it holds. That may be the entry of another key, a placeholder or a lease. */
+    private record Found(CacheSlot slot, Optional<Entry> entry) {
+        Optional<byte[]> value() {
+            return slot.unwrap(entry);
+        }
+    }
+
     CacheStore(Kvorum kv, String prefix, Duration ttl, CacheLog log) {
         this.kv = kv;
         this.prefix = prefix;
@@ -80,9 +91,13 @@ final class CacheStore {
         if (write != null) {
             return write.valueOf(key);
         }
-        Optional<Entry> primary = kv.getEntry(prefix + key.text());
+        return find(key, ReadOptions.DEFAULT).value();
+    }
+
+    private Found find(CacheKey key, ReadOptions options) {
+        Optional<Entry> primary = kv.getEntry(prefix + key.text(), options);
         CacheSlot slot = slot(key, primary);
-        return slot.unwrap(slot.isOverflow() ? kv.getEntry(prefix + slot.name()) : primary);
+        return new Found(slot, slot.isOverflow() ? kv.getEntry(prefix + slot.name(), options) : primary);
     }
 
     CompletableFuture<Optional<byte[]>> readAsync(CacheKey key) {
@@ -132,18 +147,18 @@ final class CacheStore {
     <T> Optional<T> putIfAbsent(CacheKey key, byte[] value, Function<byte[], Optional<T>> reader) {
         Futures.join(settled(Stream.ofNullable(pending.get(key.withoutFields()))));
         for (int attempt = 1; ; attempt++) {
-            ReadOptions linearizable = ReadOptions.DEFAULT.linearizable();
-            Optional<Entry> primary = kv.getEntry(prefix + key.text(), linearizable);
-            CacheSlot slot = slot(key, primary);
-            Optional<Entry> entry = slot.isOverflow() ? kv.getEntry(prefix + slot.name(), linearizable) : primary;
-            Optional<T> present = slot.unwrap(entry).flatMap(reader);
+            Found found = find(key, ReadOptions.DEFAULT.linearizable());
+            CacheSlot slot = found.slot();
+            Optional<T> present = found.value().flatMap(reader);
             WriteOptions expiry = expiry(slot);
             try {
                 if (present.isEmpty()) {
                     kv.put(
                             prefix + slot.name(),
                             slot.wrap(value),
-                            entry.map(found -> expiry.ifMatch(found.etag())).orElseGet(expiry::ifAbsent));
+                            found.entry()
+                                    .map(entry -> expiry.ifMatch(entry.etag()))
+                                    .orElseGet(expiry::ifAbsent));
                 }
                 return present;
             } catch (ConditionFailedException e) {
@@ -151,6 +166,41 @@ final class CacheStore {
                     throw e;
                 }
             }
+        }
+    }
+
+    /**
+     * Takes a lease after a miss, as in memcache. Overlapping misses share one, so the first fill succeeds. Empty if another miss has just
+     * come first, or the cluster refuses.
+     */
+    Optional<Lease> lease(CacheKey key) {
+        return unlessRefused(() -> {
+            Found found = find(key, ReadOptions.DEFAULT);
+            Entry held = found.entry()
+                    .orElseGet(() -> kv.put(prefix + found.slot().name(), CacheSlot.lease(), PLACEHOLDER.ifAbsent()));
+            return new Lease(found.slot(), held.etag());
+        });
+    }
+
+    /** Stores the value if the lease still holds, and returns whether it did. */
+    boolean fill(Lease lease, byte[] value) {
+        CacheSlot slot = lease.slot();
+        return unlessRefused(() -> kv.put(
+                        prefix + slot.name(), slot.wrap(value), expiry(slot).ifMatch(lease.etag())))
+                .isPresent();
+    }
+
+    /** A fill that is not stored leaves nothing stale, so its refusal fails no call. An outage does, as for any other write. */
+    private <T> Optional<T> unlessRefused(Supplier<T> write) {
+        try {
+            return Optional.of(write.get());
+        } catch (ConditionFailedException e) {
+            return Optional.empty();
+        } catch (KvorumException e) {
+            if (!warnIfSkipped(e)) {
+                throw e;
+            }
+            return Optional.empty();
         }
     }
 
@@ -218,19 +268,24 @@ final class CacheStore {
                 ? kv.async().put(prefix + key.text(), CacheSlot.primary(key).placeholder(value.get()), PLACEHOLDER)
                 : slotToWrite(key).thenCompose(slot -> kv.async()
                         .put(prefix + slot.name(), slot.wrap(value.get()), expiry(slot)));
-        return put.thenRun(() -> {}).exceptionallyCompose(failure -> {
-            String code = code(failure);
-            if (code.endsWith("too_large")) {
-                log.skipped("skipped an oversized value", failure);
-            } else if (code.equals(QUOTA_EXCEEDED)) {
-                log.skipped("could not store a value because a storage quota was reached", failure);
-            } else if (NO_ROOM.contains(code)) {
-                log.skipped("could not store a value", failure);
-            } else {
-                return CompletableFuture.failedStage(failure);
-            }
-            return deleteIfPresent(key);
-        });
+        return put.thenRun(() -> {})
+                .exceptionallyCompose(failure ->
+                        warnIfSkipped(failure) ? deleteIfPresent(key) : CompletableFuture.failedStage(failure));
+    }
+
+    /** Returns whether the failure only means that there is no room for the value. */
+    private boolean warnIfSkipped(Throwable failure) {
+        String code = code(failure);
+        if (code.endsWith("too_large")) {
+            log.skipped("skipped an oversized value", failure);
+        } else if (code.equals(QUOTA_EXCEEDED)) {
+            log.skipped("could not store a value because a storage quota was reached", failure);
+        } else if (NO_ROOM.contains(code)) {
+            log.skipped("could not store a value", failure);
+        } else {
+            return false;
+        }
+        return true;
     }
 
     /**

@@ -64,8 +64,15 @@ class KvorumCache extends AbstractValueAdaptingCache {
 
     @Override
     protected Object lookup(Object key) {
-        return hitOrNull(usable(key, CacheKeys::of).flatMap(this::read));
+        Optional<CacheKey> cacheKey = usable(key, CacheKeys::of);
+        Object stored = hitOrNull(cacheKey.flatMap(this::read));
+        cacheKey.ifPresent(stored == null ? this::onMiss : this::onHit);
+        return stored;
     }
+
+    void onMiss(CacheKey key) {}
+
+    void onHit(CacheKey key) {}
 
     @Override
     public CompletableFuture<ValueWrapper> retrieve(Object key) {
@@ -200,7 +207,12 @@ class KvorumCache extends AbstractValueAdaptingCache {
 
     @Override
     public void put(Object key, Object value) {
-        usableOrWarn(key).ifPresentOrElse(cacheKey -> replace(cacheKey, encodeOrWarn(value)), () -> evict(key));
+        usableOrWarn(key).ifPresentOrElse(cacheKey -> putEncoded(cacheKey, encodeOrWarn(value)), () -> evict(key));
+    }
+
+    /** There are no bytes for a value that cannot be cached. */
+    void putEncoded(CacheKey key, Optional<byte[]> bytes) {
+        replace(key, bytes);
     }
 
     /** Stores the bytes, or evicts the entry if there are none. */

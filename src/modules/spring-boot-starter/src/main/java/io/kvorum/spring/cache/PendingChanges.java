@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 /** What one transaction has changed in one cache. Confined to the thread of the transaction. */
 final class PendingChanges {
     /** Beyond this, the transaction clears the cache instead of remembering each key. */
-    private static final long MAX_BYTES = 32L << 20;
+    static final long MAX_BYTES = 32L << 20;
 
     /** The estimated heap size of a change, apart from its value. */
     private static final long CHANGE_BYTES = 400;
@@ -20,9 +20,12 @@ final class PendingChanges {
      */
     record Change(CacheKey key, Optional<byte[]> value, boolean isStored) {
         long size() {
-            return CHANGE_BYTES + value.map(bytes -> bytes.length).orElse(0);
+            return sizeOf(value);
         }
     }
+
+    /** Only of keys that the transaction has not changed since. */
+    final PendingFills fills = new PendingFills();
 
     /** The last change of each key's text, because an eviction reaches all keys with that text. */
     private final Map<String, Change> byText = new LinkedHashMap<>();
@@ -32,19 +35,26 @@ final class PendingChanges {
 
     private long bytes;
 
+    static long sizeOf(Optional<byte[]> value) {
+        return CHANGE_BYTES + value.map(bytes -> bytes.length).orElse(0);
+    }
+
     void add(Change change) {
+        fills.remove(change.key());
         Change replaced = byText.put(change.key().text(), change);
         bytes += change.size() - (replaced == null ? 0 : replaced.size());
     }
 
     void clear() {
+        fills.clear();
         byText.clear();
         bytes = 0;
         cleared = true;
     }
 
-    /** Turns each put into an eviction. */
+    /** Drops the fills, and turns each put into an eviction. */
     void forgetValues() {
+        fills.clear();
         forgetValues(put -> true);
     }
 
@@ -64,14 +74,15 @@ final class PendingChanges {
 
     /** Whether the cluster's entry for the key may be older than what the transaction sees. */
     boolean affect(CacheKey key) {
-        return cleared || byText.containsKey(key.text());
+        return cleared || byText.containsKey(key.text()) || valueOf(key).isPresent();
     }
 
     /** Empty unless the transaction has put a value for this very key. */
     Optional<byte[]> valueOf(CacheKey key) {
         return Optional.ofNullable(byText.get(key.text()))
                 .filter(change -> change.key().equals(key))
-                .flatMap(Change::value);
+                .flatMap(Change::value)
+                .or(() -> fills.of(key).flatMap(PendingFills.Fill::value));
     }
 
     Collection<Change> all() {

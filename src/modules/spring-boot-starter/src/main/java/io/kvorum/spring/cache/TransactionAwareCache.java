@@ -1,5 +1,6 @@
 package io.kvorum.spring.cache;
 
+import io.kvorum.spring.cache.PendingFills.Fill;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  *
  * <p>A put evicts by writing a placeholder. If that is gone at the commit, another transaction has changed the entry, and the value
  * may be older than the database's. The commit then only evicts.
+ *
+ * <p>The first put after the transaction's own miss is no change, but a fill. It evicts nothing, or a busy key would never get warm. It is
+ * stored after the commit, if the {@linkplain CacheStore#lease lease} of its miss still holds.
  *
  * <p>Spring's own decorator only defers the changes. With it, a transaction reads the value that it has just evicted.
  */
@@ -105,6 +109,41 @@ final class TransactionAwareCache extends KvorumCache {
     }
 
     @Override
+    void onMiss(CacheKey key) {
+        if (isInTransaction()) {
+            PendingChanges changes = changes();
+            // After two misses the first lease counts, because the value may have been loaded before the second.
+            if (!changes.affect(key) && changes.fills.of(key).isEmpty()) {
+                changes.fills.add(new Fill(key, store.lease(key), Optional.empty()));
+            }
+        }
+    }
+
+    /** Nobody loads a value after a hit, so the next put is a change. */
+    @Override
+    void onHit(CacheKey key) {
+        if (awaitingValue(key).isPresent()) {
+            changes().fills.remove(key);
+        }
+    }
+
+    private Optional<Fill> awaitingValue(CacheKey key) {
+        return registeredChanges().flatMap(changes -> changes.fills.awaitingValue(key));
+    }
+
+    @Override
+    void putEncoded(CacheKey key, Optional<byte[]> bytes) {
+        Optional<Fill> miss = awaitingValue(key);
+        if (miss.isEmpty()) {
+            replace(key, bytes);
+        } else if (bytes.isEmpty()) {
+            changes().fills.remove(key);
+        } else {
+            changes().fills.add(new Fill(key, miss.get().lease(), bytes));
+        }
+    }
+
+    @Override
     void replace(CacheKey key, Optional<byte[]> bytes) {
         if (isInTransaction()) {
             defer(new PendingChanges.Change(key, bytes, false));
@@ -127,6 +166,8 @@ final class TransactionAwareCache extends KvorumCache {
         ValueWrapper present = super.putIfAbsent(key, value);
         if (present == null) {
             defer(new PendingChanges.Change(cacheKey, encodeOrWarn(value), true));
+        } else {
+            onHit(cacheKey);
         }
         return present;
     }
@@ -195,8 +236,17 @@ final class TransactionAwareCache extends KvorumCache {
                     TransactionAwareCache.super.clear();
                 }
                 due.all().forEach(change -> TransactionAwareCache.super.replace(change.key(), change.value()));
+                due.fills.all().forEach(this::fill);
             } catch (RuntimeException e) {
                 log.warn("could not be updated after a transaction, so a stale entry may remain until it expires", e);
+            }
+        }
+
+        private void fill(Fill fill) {
+            if (fill.lease().isPresent()
+                    && fill.value().isPresent()
+                    && store.fill(fill.lease().get(), fill.value().get())) {
+                puts.increment();
             }
         }
     }

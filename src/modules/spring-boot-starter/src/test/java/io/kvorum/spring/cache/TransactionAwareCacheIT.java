@@ -122,6 +122,104 @@ class TransactionAwareCacheIT {
         assertThat(other.get(3, String.class)).isEqualTo("old");
     }
 
+    /** As {@code @Cacheable} does it. */
+    private static void fill(Cache cache, Object key, Object value) {
+        assertThat(cache.get(key)).isNull();
+        cache.put(key, value);
+    }
+
+    @Test
+    void first_of_overlapping_fills_to_commit_is_stored_and_the_others_evict_nothing() {
+        transaction(true, () -> {
+            assertThat(cache.get(1)).isNull();
+            transaction(true, () -> {
+                fill(other, 1, "first");
+                transaction(false, () -> fill(other, 1, "undone"));
+            });
+            cache.put(1, "second");
+            assertThat(cache.get(1, String.class)).isEqualTo("second");
+            assertThat(other.get(1, String.class)).isEqualTo("first");
+        });
+
+        assertThat(other.get(1, String.class)).isEqualTo("first");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"evict", "clear", "put", "uncommitted put"})
+    void fill_is_dropped_if_the_entry_has_changed_since_its_miss(String change) {
+        transaction(true, () -> {
+            assertThat(cache.get(1)).isNull();
+            transaction(!change.startsWith("uncommitted"), () -> {
+                switch (change) {
+                    case "evict" -> other.evict(1);
+                    case "clear" -> other.clear();
+                    default -> other.put(1, "new");
+                }
+            });
+            // A later miss must not renew the lease.
+            transaction(false, () -> other.get(1));
+            cache.put(1, "old");
+        });
+
+        assertThat(other.get(1, String.class)).isEqualTo(change.equals("put") ? "new" : null);
+    }
+
+    @Test
+    void fill_is_not_stored_after_a_rollback_and_does_not_keep_the_next_one_out() {
+        transaction(false, () -> {
+            fill(cache, 1, "undone");
+            cache.put(2, "undone");
+        });
+        transaction(
+                true,
+                () -> transaction(TransactionDefinition.PROPAGATION_NESTED, false, () -> fill(cache, 1, "undone")));
+        transaction(true, () -> List.of(1, 2, "1")
+                .forEach(key -> assertThat(other.get(key)).isNull()));
+
+        for (Object key : List.of(1, 2, "1")) {
+            transaction(true, () -> fill(cache, key, key));
+        }
+        assertThat(List.of(1, 2, "1"))
+                .allSatisfy(key -> assertThat(other.get(key).get()).isEqualTo(key));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"fill", "evict", "clear", "hit"})
+    void any_other_put_after_a_miss_is_a_change_and_evicts_what_others_have_filled(String before) {
+        transaction(true, () -> {
+            assertThat(cache.get(1)).isNull();
+            putElsewhere(1, "old");
+            switch (before) {
+                case "fill" -> cache.put(1, "old");
+                case "evict" -> cache.evict(1);
+                case "clear" -> cache.clear();
+                default -> assertThat(cache.get(1, String.class)).isEqualTo("old");
+            }
+            cache.put(1, "new");
+            assertThat(other.get(1)).isNull();
+        });
+
+        assertThat(other.get(1, String.class)).isEqualTo("new");
+    }
+
+    @Test
+    void fills_that_are_too_large_or_not_serializable_evict_nothing() {
+        cache.put(1, "tea");
+
+        transaction(true, () -> {
+            assertThat(cache.get(2)).isNull();
+            putElsewhere(2, "tea");
+            cache.put(2, new Object());
+            fill(cache, 3, new byte[32 << 20]);
+            fill(cache, 4, new byte[2 << 20]);
+            assertThat(cache.get(3)).isNull();
+            fill(cache, 5, "tea");
+        });
+
+        assertThat(List.of(1, 2, 5))
+                .allSatisfy(key -> assertThat(other.get(key, String.class)).isEqualTo("tea"));
+    }
+
     @Test
     void inner_transaction_and_savepoint_have_their_own_outcome() {
         transaction(false, () -> {
