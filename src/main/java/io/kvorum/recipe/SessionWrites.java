@@ -3,7 +3,6 @@ package io.kvorum.recipe;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.Shareable;
-import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,16 +12,11 @@ import java.util.concurrent.ConcurrentHashMap;
  * of a Vert.x instance share this object, because that request may reach another instance of a verticle. Thread-safe.
  */
 final class SessionWrites implements Shareable {
-    private record NewId(String oldId, String id) {}
-
     /** For each key, a future that completes when its last write has ended. */
     private final Map<String, Future<Void>> writing = new ConcurrentHashMap<>();
 
-    /** For the key of a new id: succeeds when its write has been added, or will not come. */
-    private final Map<String, Future<Void>> expected = new ConcurrentHashMap<>();
-
-    /** Sessions that have a new id and were not put since. Weak, because Vert.x Web puts none when the request fails. */
-    private final Map<KvSession, NewId> regenerated = new WeakHashMap<>();
+    /** The old id of each session that has a new one and was not flushed since. Weak, because a request that fails flushes nothing. */
+    private final Map<KvSession, String> regenerated = new WeakHashMap<>();
 
     private SessionWrites() {}
 
@@ -41,31 +35,29 @@ final class SessionWrites implements Shareable {
         return before == null ? Future.succeededFuture() : before;
     }
 
-    /** Notes a write that will have been added when the future succeeds. */
-    void expect(String key, Future<Void> added) {
-        expected.put(key, added);
-        added.onComplete(any -> expected.remove(key, added));
-    }
-
-    /** Succeeds when the key's pending and expected writes have ended. */
+    /** Succeeds when the key's pending writes have ended. */
     Future<Void> ended(String key) {
-        return expected.getOrDefault(key, Future.succeededFuture())
-                .compose(added -> writing.getOrDefault(key, Future.succeededFuture()));
+        return writing.getOrDefault(key, Future.succeededFuture());
     }
 
     synchronized void regenerated(KvSession session) {
-        regenerated.put(session, new NewId(session.oldId(), session.id()));
+        regenerated.put(session, session.oldId());
     }
 
     synchronized void forgetNewId(KvSession session) {
         regenerated.remove(session);
     }
 
-    /** The ids that are about to replace this one. There are two when somebody sends a login twice. */
-    synchronized List<String> successors(String id) {
-        return regenerated.values().stream()
-                .filter(change -> id.equals(change.oldId()))
-                .map(NewId::id)
-                .toList();
+    /**
+     * The session that is leaving this id, or null for a logout. Vert.x Web deletes the id in both cases, and passes the session's own
+     * string. So only its identity tells a change of id from another request's logout.
+     */
+    @SuppressWarnings("ReferenceEquality")
+    synchronized KvSession leaving(String id) {
+        return regenerated.entrySet().stream()
+                .filter(change -> change.getValue() == id)
+                .map(Map.Entry::getKey)
+                .findAny()
+                .orElse(null);
     }
 }

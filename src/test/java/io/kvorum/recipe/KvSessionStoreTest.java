@@ -40,8 +40,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class KvSessionStoreTest {
     private static final long TIMEOUT = 600_000;
@@ -84,13 +82,10 @@ class KvSessionStoreTest {
     }
 
     @Test
-    void a_slow_request_does_not_undo_a_change() {
+    void a_slow_request_that_changes_nothing_does_not_undo_a_change() {
         Session slow = read();
         await(store.put(read().put("cart", 1)));
         await(store.put(slow));
-        assertThat(awaitFailure(store.put(slow.put("cart", 2)), IllegalStateException.class))
-                .hasMessageContaining("another request");
-        awaitFailure(store.put(slow), IllegalStateException.class);
         assertThat(read().data()).isEqualTo(Map.of("user", "Ada", "cart", 1));
     }
 
@@ -143,16 +138,87 @@ class KvSessionStoreTest {
         assertThat(read()).isNull();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void a_change_between_the_check_and_the_write_stays_and_an_equal_one_is_not_confirmed_twice(int items) {
+    @Test
+    void a_change_between_the_check_and_the_write_is_merged() {
         String key = entry().key();
         Value first = ((KvSession) read().put("cart", 1)).state().value();
         KvSessionStore slow = overtakenBy(List.of(() -> NODE.client().put(key, first, PutOptions.DEFAULT)));
 
-        assertThat(awaitFailure(slow.put(read().put("cart", items)), IllegalStateException.class))
-                .hasMessageContaining("another request");
-        assertThat(read().data()).containsEntry("cart", 1);
+        await(slow.put(read().put("theme", "dark")));
+        assertThat(read().data()).isEqualTo(Map.of("user", "Ada", "cart", 1, "theme", "dark"));
+    }
+
+    /** Changes the id, while another server acts just before the new key is written. */
+    private Map<String, Object> changeIdOvertakenBy(Supplier<Future<?>> other) {
+        Session slow = read().regenerateId();
+        await(overtakenBy(List.of(other)).delete(slow.oldId()));
+        assertThat(read()).isNull();
+        return await(store.get(slow.id())).data();
+    }
+
+    @Test
+    void a_logout_during_a_change_of_id_ends_the_login_under_both_ids() {
+        String key = entry().key();
+        assertThat(changeIdOvertakenBy(() -> NODE.client().delete(key))).isEmpty();
+    }
+
+    @Test
+    void an_item_that_is_put_during_a_change_of_id_comes_along() {
+        String key = entry().key();
+        Value changed = ((KvSession) read().put("cart", 1)).state().value();
+        assertThat(changeIdOvertakenBy(() -> NODE.client().put(key, changed, PutOptions.DEFAULT)))
+                .containsOnlyKeys("user", "cart");
+    }
+
+    @Test
+    void a_change_of_id_that_has_replaced_the_marker_of_the_winner_keeps_the_user() {
+        KvSession.Save winner = ((KvSession) read().regenerateId()).beginSave().orElseThrow();
+        KvSessionKeys keys = new KvSessionKeys(new Namespace(NODE.client(), "sessions", "app"));
+
+        assertThat(changeIdOvertakenBy(new KvSessionWriter(NODE.client(), keys, winner, Duration.ofMinutes(1))::run))
+                .containsOnlyKeys("user");
+    }
+
+    @Test
+    void a_logout_on_the_same_server_is_not_taken_for_a_pending_change_of_id() {
+        Session slow = read().regenerateId();
+        await(store.delete(session.id()));
+        await(store.delete(slow.oldId()).compose(deleted -> store.put(slow)));
+
+        assertThat(await(store.get(slow.id())).data()).isEmpty();
+    }
+
+    @Test
+    void the_marker_of_an_unfinished_change_of_id_does_not_hide_a_logout() {
+        Session slow = read().regenerateId();
+        Session copy = store.createSession(TIMEOUT).put("user", "Ada");
+        await(store.put(copy));
+        await(NODE.client()
+                .put("sessions:app:new-id:" + KvSessionKeys.hash(session.id()), KvSessionKeys.hash(copy.id())));
+        await(store.delete(session.id()));
+        await(store.delete(slow.oldId()));
+
+        assertThat(await(store.get(slow.id())).data()).isEmpty();
+    }
+
+    @Test
+    void a_session_that_is_used_after_its_logout_is_a_new_one() {
+        Session again = read();
+        await(store.put(read().put("cart", 1)));
+        again.destroy();
+        again.put("user", "Ada");
+        await(store.delete(again.oldId()).compose(deleted -> store.put(again)));
+
+        assertThat(read()).isNull();
+        assertThat(await(store.get(again.id())).data()).containsOnlyKeys("user");
+    }
+
+    @Test
+    void the_old_id_ends_even_if_the_new_one_cannot_be_saved() {
+        Session broken = read().regenerateId().put("socket", new Object());
+
+        awaitFailure(store.delete(broken.oldId()), IllegalStateException.class);
+        assertThat(await(store.size())).isZero();
     }
 
     @Test
@@ -162,7 +228,8 @@ class KvSessionStoreTest {
 
         await(overtakenBy(Collections.nCopies(3, extension)).put(read().put("cart", 1)));
         awaitFailure(
-                overtakenBy(Collections.nCopies(20, extension)).put(read().put("cart", 2)),
+                overtakenBy(Collections.nCopies(KvSessionWriter.MAX_ATTEMPTS, extension))
+                        .put(read().put("cart", 2)),
                 ConditionFailedException.class);
         assertThat(read().data()).containsEntry("cart", 1);
     }
@@ -270,6 +337,12 @@ class KvSessionStoreTest {
             await(sessions.get(session.id()).compose(found -> sessions.put(found.put("cart", 3))));
             assertThat(await(client.get(key)).siblings()).hasSize(1);
             assertThat(await(sessions.get(session.id())).data()).containsEntry("cart", 3);
+
+            for (Session login : List.of(await(sessions.get(session.id())), await(sessions.get(session.id())))) {
+                await(sessions.delete(login.regenerateId().oldId()).compose(deleted -> sessions.put(login)));
+                assertThat(await(sessions.get(login.id())).data()).containsEntry("cart", 3);
+            }
+            assertThat(await(sessions.get(session.id()))).isNull();
         }
     }
 }

@@ -108,7 +108,7 @@ public final class KvorumSession implements Session {
 
     synchronized SessionChanges changes() {
         Optional<Duration> newTimeout = timeout.equals(base.timeout()) ? Optional.empty() : Optional.of(timeout);
-        return new SessionChanges(accessed, newTimeout, attributes.changed(), attributes.removed());
+        return attributes.changes(accessed, newTimeout);
     }
 
     /** In WebFlux two saves of one copy may overlap, and both would create the session or change its id. */

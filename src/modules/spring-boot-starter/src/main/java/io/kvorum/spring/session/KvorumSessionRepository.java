@@ -103,7 +103,7 @@ public final class KvorumSessionRepository
 
     /**
      * Saves the changes made to this copy of the session. They are discarded if the session has since expired or been
-     * deleted.
+     * deleted, unless the copy has a new id.
      */
     @Override
     public void save(KvorumSession session) {

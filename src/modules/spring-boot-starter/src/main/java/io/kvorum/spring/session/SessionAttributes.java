@@ -1,5 +1,7 @@
 package io.kvorum.spring.session;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -38,6 +40,10 @@ final class SessionAttributes {
     private final Map<String, byte[]> snapshots = new HashMap<>();
 
     private final Set<String> namesToCheck = new TreeSet<>();
+
+    /** The attributes that were given another object since the last save. They count as changed even if their bytes are the same. */
+    private final Set<String> assigned = new HashSet<>();
+
     private Map<String, byte[]> stored;
 
     SessionAttributes(AttributeSerializer serializer, SaveMode saveMode, Map<String, byte[]> stored) {
@@ -82,16 +88,34 @@ final class SessionAttributes {
         if (!values.containsKey(name)) {
             snapshots.put(name, stored.get(name));
         }
+        if (value != null && !isOwnObject(name, value)) {
+            assigned.add(name);
+        }
         values.put(name, value);
         namesToCheck.add(name);
     }
 
+    /** An object that every read returns, such as the constant of an enum, does not show where the caller has got it. */
+    @SuppressWarnings("ReferenceEquality")
+    private boolean isOwnObject(String name, Object value) {
+        byte[] before = snapshots.get(name);
+        return value == values.get(name) && before != null && value != serializer.readOrWarn(name, before);
+    }
+
     /** Serializes only now, because an application may go on changing an object that it has set. A failure names all wrong attributes. */
-    Map<String, byte[]> changed() {
+    SessionChanges changes(Instant accessed, Optional<Duration> timeout) {
         Map<String, byte[]> changed = new HashMap<>();
+        Set<String> kept = new HashSet<>();
         List<IllegalArgumentException> refusals = new ArrayList<>();
         for (String name : namesToCheck) {
-            if (values.get(name) != null && !isUnchanged(name)) {
+            if (values.get(name) == null) {
+                continue;
+            }
+            boolean isUnchanged = isUnchanged(name);
+            if (isUnchanged && assigned.contains(name)) {
+                kept.add(name);
+            }
+            if (!isUnchanged || assigned.contains(name)) {
                 try {
                     changed.put(name, serializer.serialize(name, values.get(name)));
                 } catch (IllegalArgumentException e) {
@@ -104,7 +128,9 @@ final class SessionAttributes {
                     refusals.stream().map(Throwable::getMessage).collect(Collectors.joining(". ")),
                     refusals.get(0).getCause());
         }
-        return changed;
+        Set<String> inPlace = new HashSet<>(changed.keySet());
+        inPlace.removeAll(assigned);
+        return new SessionChanges(accessed, timeout, changed, kept, inPlace, removed());
     }
 
     private boolean isUnchanged(String name) {
@@ -113,7 +139,7 @@ final class SessionAttributes {
                 && Arrays.equals(before, serializer.snapshot(values.get(name)).orElse(null));
     }
 
-    Set<String> removed() {
+    private Set<String> removed() {
         return namesToCheck.stream()
                 .filter(name -> values.get(name) == null && snapshots.get(name) != null)
                 .collect(Collectors.toSet());
@@ -122,6 +148,7 @@ final class SessionAttributes {
     void markSaved(Map<String, byte[]> nowStored, SessionChanges changes) {
         stored = nowStored;
         snapshots.putAll(changes.set());
+        assigned.removeAll(changes.set().keySet());
         snapshots.keySet().removeAll(changes.removed());
     }
 }

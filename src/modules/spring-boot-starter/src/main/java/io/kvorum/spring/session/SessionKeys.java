@@ -1,6 +1,7 @@
 package io.kvorum.spring.session;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.kvorum.api.Entry;
 import io.kvorum.api.Operation;
@@ -20,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The keys of one namespace of sessions. Each stage is one call of the client, and fails as that does. */
+/** The keys of one namespace of sessions. Each stage fails as its calls of the client do. */
 final class SessionKeys {
     /** Sees every finished write, whatever the default quorum is. Unlike a linearizable read, it writes nothing for an invented cookie. */
     static final ReadOptions QUORUM = ReadOptions.DEFAULT.r("quorum");
@@ -167,9 +168,20 @@ final class SessionKeys {
         return client.remove(key(id));
     }
 
-    /** Lets the servers that see the old id disappear tell a login from a logout. */
-    CompletionStage<Entry> recordIdChange(String oldId, String newId) {
-        return putId(idChangeKey(oldId), newId, WriteOptions.DEFAULT.w("quorum").ttl(ID_CHANGE_TTL));
+    /**
+     * Writes the marker that tells a change of id from a logout, for events and for a second change of id.
+     *
+     * @param condition whether the marker must be absent or present
+     */
+    CompletionStage<Entry> recordIdChange(String oldId, String newId, WriteOptions condition) {
+        return putId(idChangeKey(oldId), newId, condition.ttl(ID_CHANGE_TTL));
+    }
+
+    /** Usually there is none, and a read costs less than a conditional delete. */
+    CompletionStage<Boolean> removeIdChange(String oldId) {
+        String key = idChangeKey(oldId);
+        return client.get(key, QUORUM)
+                .thenCompose(found -> found.isPresent() ? client.remove(key) : completedFuture(false));
     }
 
     CompletionStage<Optional<String>> readNewId(String oldId) {

@@ -173,7 +173,7 @@ final class SessionStore {
         }
         return known.id().equals(id)
                 ? writer(id).update(known, changes)
-                : writer(id).changeId(known.id(), id, changes);
+                : writer(id).changeId(known, id, changes);
     }
 
     /** The request has lost nothing, and the next one tries again. */

@@ -38,11 +38,14 @@ final class SessionTracker {
 
     void onSaved(Optional<String> idBefore, StoredSession saved) {
         Known session = new Known(saved.id(), saved.data());
-        if (idBefore.isEmpty()) {
+        if (idBefore.equals(Optional.of(saved.id()))) {
+            return;
+        }
+        if (idBefore.isEmpty() || saved.data().wasCreatedAs(saved.id())) {
             if (known.add(keys.key(saved.id()), session)) {
                 publish(EventType.CREATED, session);
             }
-        } else if (!idBefore.get().equals(saved.id())) {
+        } else {
             changeId(idBefore.get(), session);
         }
     }

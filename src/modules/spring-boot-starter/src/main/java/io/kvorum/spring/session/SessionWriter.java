@@ -1,19 +1,28 @@
 package io.kvorum.spring.session;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.kvorum.api.ConditionFailedException;
 import io.kvorum.api.UnknownOutcomeException;
+import io.kvorum.api.WriteOptions;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** One save or delete, by the rules in {@code internals/sessions.md}. An empty result means that the session has ended meanwhile. */
 final class SessionWriter {
+    /** A longer chain of markers counts as an ended session. */
+    private static final int MAX_MARKERS = 32;
+
     private final SessionKeys keys;
     private final PrincipalIndex index;
     private final StepRetries retries;
     private boolean mayHaveDeletedOldId;
+
+    /** The id in the marker that this writer has replaced. Its request may still be the one that deletes the old id. */
+    private Optional<String> rivalId = Optional.empty();
 
     SessionWriter(SessionKeys keys, PrincipalIndex index, StepRetries retries) {
         this.keys = keys;
@@ -91,22 +100,60 @@ final class SessionWriter {
     }
 
     /** Nobody else knows the new id before this ends, so its copy can be made anew until the old id is deleted unchanged. */
-    CompletionStage<Optional<StoredSession>> changeId(String oldId, String newId, SessionChanges changes) {
-        return retries.run(again -> keys.readLinearizably(oldId).thenCompose(old -> {
+    CompletionStage<Optional<StoredSession>> changeId(StoredSession loaded, String newId, SessionChanges changes) {
+        return retries.run(again -> keys.readLinearizably(loaded.id()).thenCompose(old -> {
             if (old.isPresent()) {
                 SessionData next = changes.applyTo(old.get().data());
                 return overwrite(newId, next, index.principal(old.get().data(), next), again)
                         .thenCompose(copy -> deleteOldId(old.get(), newId).thenApply(deleted -> copy));
             }
-            if (mayHaveDeletedOldId) {
-                return keys.readLinearizably(newId);
-            }
-            return again ? delete(newId).thenApply(copy -> old) : completedFuture(old);
+            return mayHaveDeletedOldId ? keys.readLinearizably(newId) : changeIdLate(loaded, newId, changes, again);
         }));
     }
 
+    /** Another request has changed the id or ended the session, so the new id becomes a session of its own. */
+    private CompletionStage<Optional<StoredSession>> changeIdLate(
+            StoredSession loaded, String newId, SessionChanges changes, boolean again) {
+        return successor(loaded.id(), newId, MAX_MARKERS).thenCompose(successor -> {
+            Set<String> survivors =
+                    successor.map(found -> found.data().attributes().keySet()).orElse(Set.of());
+            SessionData next = changes.applyToSurvivors(loaded.data(), survivors)
+                    .with(new SessionData.Trailer(newId, true, Optional.empty()));
+            if (successor.isPresent() || !next.attributes().isEmpty()) {
+                return overwrite(newId, next, index.principal(loaded.data(), next), again);
+            }
+            return again ? delete(newId).thenApply(copy -> successor) : completedFuture(successor);
+        });
+    }
+
+    /** The session at the end of the markers that begin at the id. Empty if it has ended. */
+    private CompletionStage<Optional<StoredSession>> successor(String id, String ownId, int markersLeft) {
+        return keys.readNewId(id).thenCompose(marked -> {
+            Optional<String> next = marked.equals(Optional.of(ownId)) ? rivalId : marked;
+            return next.isEmpty() || markersLeft == 0
+                    ? completedFuture(Optional.empty())
+                    : keys.readLinearizably(next.get())
+                            .thenCompose(found -> found.isPresent()
+                                    ? completedFuture(found)
+                                    : successor(next.get(), ownId, markersLeft - 1));
+        });
+    }
+
+    private CompletionStage<?> writeMarker(String oldId, String newId) {
+        return keys.recordIdChange(oldId, newId, WriteOptions.DEFAULT.ifAbsent())
+                .exceptionallyCompose(failure -> SessionClient.unwrap(failure) instanceof ConditionFailedException
+                        ? keys.readNewId(oldId).thenCompose(marked -> {
+                            if (marked.equals(Optional.of(newId))) {
+                                return completedFuture(null);
+                            }
+                            rivalId = marked;
+                            return keys.recordIdChange(oldId, newId, WriteOptions.DEFAULT.ifPresent());
+                        })
+                        : failedFuture(failure));
+    }
+
     private CompletionStage<Void> deleteOldId(StoredSession old, String newId) {
-        return keys.recordIdChange(old.id(), newId)
+        return writeMarker(old.id(), newId)
                 .thenCompose(recorded -> keys.delete(old)
                         .whenComplete((deleted, failure) -> mayHaveDeletedOldId |=
                                 SessionClient.unwrap(failure) instanceof UnknownOutcomeException))
@@ -115,10 +162,18 @@ final class SessionWriter {
 
     /** The result is the session as it was just before. */
     CompletionStage<Optional<StoredSession>> delete(String id) {
-        return retries.run(again -> keys.read(id)).thenCompose(last -> retries.run(again -> keys.deleteAnyVersion(id))
+        return retries.run(again -> keys.read(id)).thenCompose(last -> removeMarker(last)
+                .thenCompose(removed -> retries.run(again -> keys.deleteAnyVersion(id)))
                 .thenCompose(deleted ->
                         index.remove(last.flatMap(session -> session.data().indexEntry())))
                 .thenApply(removed -> last));
+    }
+
+    /** The marker of an unfinished change of id would hide the logout. */
+    private CompletionStage<Boolean> removeMarker(Optional<StoredSession> session) {
+        return session.isEmpty()
+                ? completedFuture(false)
+                : retries.run(again -> keys.removeIdChange(session.get().id()));
     }
 
     private static CompletionStage<Optional<StoredSession>> ifPresent(

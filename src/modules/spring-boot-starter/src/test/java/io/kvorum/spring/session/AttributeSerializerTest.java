@@ -242,7 +242,7 @@ class AttributeSerializerTest {
         attributes.set("a", List.of(new Cart("tea"), new Object(), new Handler(), Optional.empty()));
         attributes.set("b", new Alarm());
 
-        assertThatThrownBy(attributes::changed)
+        assertThatThrownBy(() -> attributes.changes(Instant.EPOCH, Optional.empty()))
                 .hasMessageContainingAll("$Cart", "$Handler", "$Alarm", "java.lang.Object, java.util.Optional");
     }
 
@@ -271,7 +271,7 @@ class AttributeSerializerTest {
         byte[] callback = SerializationUtils.serialize(request.getSession()
                 .getAttribute(ServletRequestAttributes.DESTRUCTION_CALLBACK_NAME_PREFIX + "wizard"));
 
-        assertThat(attributes.changed()).containsOnlyKeys("wizard");
+        assertThat(attributes.changes(Instant.EPOCH, Optional.empty()).set()).containsOnlyKeys("wizard");
         assertThatThrownBy(() -> wide.deserialize(callback))
                 .hasMessageContaining("DisposableBeanAdapter is never allowed");
     }

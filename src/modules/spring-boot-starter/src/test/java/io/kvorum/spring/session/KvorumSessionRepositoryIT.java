@@ -235,6 +235,70 @@ class KvorumSessionRepositoryIT {
         assertThat(stored()).isEmpty();
     }
 
+    @Test
+    void of_two_changes_of_id_that_overlap_both_keep_the_user() {
+        String id = logIn();
+        KvorumSession inner = sessions.findById(id);
+        inner.changeSessionId();
+        KvorumSession outer = changeIdWhile(id, () -> sessions.save(inner));
+
+        assertThat(List.of(inner, outer))
+                .allSatisfy(each -> assertThat(sessions.findById(each.getId()).getAttributeNames())
+                        .containsOnly("user"));
+    }
+
+    @Test
+    void change_of_id_that_has_replaced_the_marker_of_the_winner_keeps_the_user() {
+        String id = logIn();
+        KvorumSession winner = sessions.findById(id);
+        winner.changeSessionId();
+        AtomicInteger puts = new AtomicInteger();
+        KvorumSessionRepository late = intercepted((method, call) -> {
+            if (method.equals("put") && puts.getAndIncrement() == 0) {
+                sessions.save(winner);
+            }
+            return call.get();
+        });
+        KvorumSession loser = late.findById(id);
+        loser.changeSessionId();
+        late.save(loser);
+
+        assertThat(sessions.findById(loser.getId()).getAttributeNames()).containsOnly("user");
+    }
+
+    @Test
+    void marker_of_a_failed_change_of_id_does_not_hide_a_logout() {
+        String id = logIn();
+        KvorumSession slow = sessions.findById(id);
+        assertThatThrownBy(() -> changeIdWhile(id, () -> {
+                    throw new IllegalStateException("The server dies");
+                }))
+                .hasMessage("The server dies");
+
+        sessions.deleteById(id);
+        slow.changeSessionId();
+        sessions.save(slow);
+
+        assertThat(sessions.findById(slow.getId())).isNull();
+    }
+
+    @Test
+    void constant_that_was_read_before_it_was_assigned_is_a_change() {
+        KvorumSession fast = sessions.createSession();
+        fast.setAttribute("unit", TimeUnit.DAYS);
+        sessions.save(fast);
+        KvorumSession slow = sessions.findById(fast.getId());
+        assertThat(slow.<TimeUnit>getAttribute("unit")).isEqualTo(TimeUnit.DAYS);
+        fast.setAttribute("unit", TimeUnit.HOURS);
+        sessions.save(fast);
+
+        slow.setAttribute("unit", TimeUnit.DAYS);
+        sessions.save(slow);
+
+        assertThat(sessions.findById(fast.getId()).<TimeUnit>getAttribute("unit"))
+                .isEqualTo(TimeUnit.DAYS);
+    }
+
     /** A session's whole life has eight writes. One of them gets no answer, and is applied at once or only after the logout. */
     @ParameterizedTest
     @CsvSource({
