@@ -16,10 +16,8 @@ public final class BatchOutcome {
         return new BatchOutcome(key, result, null);
     }
 
-    /** The refusal of a rate limit is a result. */
     static BatchOutcome failed(String key, KvClientException failure) {
-        RateLimitResult refusal = ConditionFailedException.decisionOf(failure);
-        return refusal != null ? of(key, refusal) : new BatchOutcome(key, null, failure);
+        return new BatchOutcome(key, null, failure);
     }
 
     public String key() {

@@ -115,7 +115,7 @@ public final class BatchRequest {
         return new BatchRequest(
                 KvRequest.rateLimit(key, rate, per, options),
                 client -> client.rateLimit(key, rate, per, options),
-                (answer, none) -> Answers.admitted(answer));
+                (answer, none) -> Answers.rateLimit(answer).decision(rate, per, options));
     }
 
     /** Creates a take; see {@link KvClient#take(String, DeleteOptions)}. */
@@ -239,7 +239,8 @@ public final class BatchRequest {
     BatchOutcome outcome(JsonObject answer) {
         try {
             int status = answer.getInteger("status");
-            if (status < 400) {
+            // The refusal of a rate limit is a result.
+            if (status < 400 || Answers.refusalOrNull(answer) != null) {
                 return BatchOutcome.of(key(), parser.apply(answer, Documents.parsed()));
             }
             return request.findsValue() && FailureCode.NOT_FOUND.code().equals(answer.getValue("code"))

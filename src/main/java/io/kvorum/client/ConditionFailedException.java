@@ -1,6 +1,7 @@
 package io.kvorum.client;
 
 import io.kvorum.client.protocol.Failure;
+import io.kvorum.client.protocol.RateLimitAnswer;
 import java.time.Instant;
 
 /** Indicates that the condition of a write was not met (412). Nothing was applied. */
@@ -11,16 +12,16 @@ public final class ConditionFailedException extends ConflictException {
     private final String context;
     private final Long value;
     private final Instant expires;
-    private final transient RateLimitResult decision;
+    private final transient RateLimitAnswer refusal;
 
     ConditionFailedException(
-            Failure failure, String etag, String context, Long value, Instant expires, RateLimitResult decision) {
+            Failure failure, String etag, String context, Long value, Instant expires, RateLimitAnswer refusal) {
         super(failure);
         this.value = value;
         this.expires = expires;
         this.etag = etag;
         this.context = context;
-        this.decision = decision;
+        this.refusal = refusal;
     }
 
     /** Returns the ETag of the current value, without quotes, or null if the key has no value. */
@@ -46,8 +47,8 @@ public final class ConditionFailedException extends ConflictException {
         return expires;
     }
 
-    /** Returns the decision if the failure is a rate limit's refusal, which callers get as a result; otherwise null. */
-    static RateLimitResult decisionOf(Throwable failure) {
-        return failure instanceof ConditionFailedException refusal ? refusal.decision : null;
+    /** Returns the node's answer if the failure is a rate limit's refusal, which callers get as a result; otherwise null. */
+    static RateLimitAnswer refusalOf(Throwable failure) {
+        return failure instanceof ConditionFailedException failed ? failed.refusal : null;
     }
 }

@@ -165,6 +165,14 @@ public record RateLimitCall(long rate, long perMillis, long burst, long cost) {
                 atMillis + Math.max(MIN_TTL_MILLIS, millis(after)));
     }
 
+    /**
+     * How long until the bucket is full, as far as a response shows. After a refusal's wait it holds exactly the cost. Otherwise it may
+     * hold part of a token beyond those that remain, and is then full that much earlier.
+     */
+    public long resetAfterMillis(long remaining, long waitMillis) {
+        return waitMillis + millis(times(burst - (waitMillis == 0 ? remaining : cost), perMillis));
+    }
+
     private Value stored(long atMillis, BigInteger owed) {
         String json = "{\"rateLimit\":{\"atMs\":" + atMillis + ",\"fullInMs\":\"" + owed + "/" + rate + "\"}}";
         return new Value(json.getBytes(StandardCharsets.US_ASCII), null, true);

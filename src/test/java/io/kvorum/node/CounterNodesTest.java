@@ -241,7 +241,7 @@ class CounterNodesTest {
         await(clients.get("http").put("ahead", Value.json(nextYear), PutOptions.DEFAULT));
 
         assertThat(await(clients.get("http").rateLimit("ahead", 1, HOUR)))
-                .isEqualTo(new RateLimitResult(false, 0, HOUR));
+                .isEqualTo(new RateLimitResult(false, 0, HOUR, HOUR));
         assertThat(await(clients.get("http").get("ahead")).expires())
                 .isBefore(Instant.now().plus(HOUR.multipliedBy(2)));
     }
@@ -260,8 +260,11 @@ class CounterNodesTest {
                         call,
                         BatchRequest.get(key))));
 
-        assertThat(outcomes.get(0).decision()).isEqualTo(new RateLimitResult(true, 0, Duration.ZERO));
+        assertThat(outcomes.get(0).decision()).isEqualTo(new RateLimitResult(true, 0, Duration.ZERO, HOUR));
         assertThat(outcomes.get(1).decision().allowed()).isFalse();
+        assertThat(outcomes.get(1).decision().resetAfter())
+                .isPositive()
+                .isEqualTo(outcomes.get(1).decision().retryAfter());
         assertThat(outcomes.get(2).failure().codeText()).isEqualTo("not_a_number");
         assertThat(outcomes.get(4).failure().codeText()).isEqualTo("not_a_rate_limit");
         assertThat(outcomes.get(5).got().text()).isEqualTo("7");

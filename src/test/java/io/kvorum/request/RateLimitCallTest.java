@@ -57,6 +57,34 @@ class RateLimitCallTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "100,60000,100,1,99,0,600",
+        "100,60000,100,0,100,0,0",
+        "3,1000,10,4,0,0,3334",
+        "3,1000,10,5,2,900,2567",
+        "1000000000000000,86400000,1000000000000000,1,0,0,86400000"
+    })
+    void the_time_until_the_reset_is_rounded_up(
+            long rate, long per, long burst, long cost, long remaining, long wait, long expected) {
+        assertThat(new RateLimitCall(rate, per, burst, cost).resetAfterMillis(remaining, wait))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void the_bucket_is_full_at_the_reset_and_not_one_token_earlier() {
+        RateLimitCall limit = new RateLimitCall(7, MINUTE, 10, 3);
+        for (long now = 0; now < 2 * MINUTE; now += 5_003) {
+            Decision decision = call(limit, now);
+            long reset = now + limit.resetAfterMillis(decision.remaining(), decision.waitMillis());
+
+            assertThat(call(costing(0, limit), reset).remaining()).isEqualTo(10);
+            assertThat(call(costing(0, limit), reset - (decision.isAdmitted() ? MINUTE / 7 + 2 : 2))
+                            .remaining())
+                    .isLessThan(10);
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource({"3,1000", "7,60000", "1000000,1000", "999983,7", "1000000000000000,3153600000000"})
     void a_greedy_caller_gets_exactly_the_burst_and_the_rate(long rate, long per) {
         RateLimitCall limit = new RateLimitCall(rate, per, rate, 0);

@@ -73,6 +73,7 @@ public final class RateLimitCommand extends ClientCommand {
                             .put("allowed", decision.allowed())
                             .put(RateLimitCall.REMAINING, decision.remaining())
                             .put(RateLimitCall.RETRY_AFTER_MS, waitMillis)
+                            .put("resetAfterMs", decision.resetAfter().toMillis())
                             .encodePrettily());
         } else if (decision.allowed()) {
             console().println(Long.toString(decision.remaining()));

@@ -7,7 +7,6 @@ import io.kvorum.client.KeyEntry;
 import io.kvorum.client.KeyPage;
 import io.kvorum.client.KvClientException;
 import io.kvorum.client.PutResult;
-import io.kvorum.client.RateLimitResult;
 import io.kvorum.client.Replicas;
 import io.kvorum.client.SiblingView;
 import io.kvorum.failure.FailureCode;
@@ -19,7 +18,6 @@ import io.kvorum.version.Value;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.DateTimeException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -92,19 +90,18 @@ public final class Answers {
         return new AddResult(required(answer, "key"), Objects.requireNonNull(number(answer, "value"), "value"), answer);
     }
 
-    /** Reads the response to a call that a rate limit has admitted. */
-    public static RateLimitResult admitted(JsonObject answer) {
-        long remaining = Objects.requireNonNull(number(answer, RateLimitCall.REMAINING), RateLimitCall.REMAINING);
-        return new RateLimitResult(true, remaining, Duration.ZERO);
+    /** Reads the response to a call of a rate limit, or its refusal. */
+    public static RateLimitAnswer rateLimit(JsonObject answer) {
+        return new RateLimitAnswer(
+                Objects.requireNonNull(number(answer, RateLimitCall.REMAINING), RateLimitCall.REMAINING),
+                Objects.requireNonNullElse(number(answer, RateLimitCall.RETRY_AFTER_MS), 0L));
     }
 
     /** Reads the refusal of a rate limit; null for any other problem. */
-    private static RateLimitResult refusalOrNull(JsonObject problem) {
-        Long remaining = number(problem, RateLimitCall.REMAINING);
-        Long waitMillis = number(problem, RateLimitCall.RETRY_AFTER_MS);
-        return remaining == null || waitMillis == null
+    public static RateLimitAnswer refusalOrNull(JsonObject problem) {
+        return number(problem, RateLimitCall.REMAINING) == null || number(problem, RateLimitCall.RETRY_AFTER_MS) == null
                 ? null
-                : new RateLimitResult(false, remaining, Duration.ofMillis(waitMillis));
+                : rateLimit(problem);
     }
 
     public static DeleteResult delete(JsonObject answer) {

@@ -3,7 +3,6 @@ package io.kvorum.client.protocol;
 import io.kvorum.client.ConditionFailedException;
 import io.kvorum.client.ConflictException;
 import io.kvorum.client.KvClientException;
-import io.kvorum.client.RateLimitResult;
 import io.kvorum.client.RejectedException;
 import io.kvorum.client.UnavailableException;
 import io.kvorum.client.UnknownOutcomeException;
@@ -22,7 +21,7 @@ public final class Exceptions {
     @FunctionalInterface
     public interface ConditionFailed {
         ConditionFailedException create(
-                Failure failure, String etag, String context, Long value, Instant expires, RateLimitResult decision);
+                Failure failure, String etag, String context, Long value, Instant expires, RateLimitAnswer refusal);
     }
 
     /** One constructor for each type of exception. */
@@ -59,8 +58,8 @@ public final class Exceptions {
     }
 
     static ConditionFailedException conditionFailed(
-            Failure failure, String etag, String context, Long value, Instant expires, RateLimitResult decision) {
-        return constructors().conditionFailed().create(failure, etag, context, value, expires, decision);
+            Failure failure, String etag, String context, Long value, Instant expires, RateLimitAnswer refusal) {
+        return constructors().conditionFailed().create(failure, etag, context, value, expires, refusal);
     }
 
     public static UnavailableException unavailable(Failure failure) {

@@ -55,7 +55,7 @@ class ConditionalCommandsTest extends CliTest {
                                 .succeeded()
                                 .out())
                         .getMap())
-                .isEqualTo(Map.of("allowed", true, "remaining", 0, "retryAfterMs", 0));
+                .isEqualTo(Map.of("allowed", true, "remaining", 0, "retryAfterMs", 0, "resetAfterMs", 259_200_000));
         run(env, "rate-limit", "n", "--rate", "1", "--per", "1d").failed(4, "not_a_rate_limit");
         run(env, "rate-limit", "r", "--rate", "1", "--per", "0").failed(2, "usage");
     }

@@ -9,9 +9,11 @@ import java.time.Duration;
  * @param allowed whether the call was admitted
  * @param remaining the whole tokens left after the call
  * @param retryAfter how long until the same call would be admitted, unless others come first; zero if it was
+ * @param resetAfter how long until the bucket is full again, unless others take tokens; rounded up, by less than one token's time
  */
-public record RateLimitDecision(boolean allowed, long remaining, Duration retryAfter) {
+public record RateLimitDecision(boolean allowed, long remaining, Duration retryAfter, Duration resetAfter) {
     static RateLimitDecision of(RateLimitResult decision) {
-        return new RateLimitDecision(decision.allowed(), decision.remaining(), decision.retryAfter());
+        return new RateLimitDecision(
+                decision.allowed(), decision.remaining(), decision.retryAfter(), decision.resetAfter());
     }
 }

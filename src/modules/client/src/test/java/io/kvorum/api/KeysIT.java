@@ -184,10 +184,12 @@ class KeysIT extends OneNode {
     @Test
     void the_refusal_of_a_rate_limit_is_a_decision() throws Exception {
         RateLimitOptions two = RateLimitOptions.DEFAULT.burst(3).cost(2);
-        assertThat(kv.rateLimit("limit", 1, HOUR, two)).isEqualTo(new RateLimitDecision(true, 1, Duration.ZERO));
+        assertThat(kv.rateLimit("limit", 1, HOUR, two))
+                .isEqualTo(new RateLimitDecision(true, 1, Duration.ZERO, HOUR.multipliedBy(2)));
         RateLimitDecision refused = TestNode.result(kv.async().rateLimit("limit", 1, HOUR, two));
         assertThat(refused.allowed()).isFalse();
         assertThat(refused.retryAfter()).isBetween(HOUR.dividedBy(2), HOUR);
+        assertThat(refused.resetAfter()).isEqualTo(refused.retryAfter().plus(HOUR));
 
         List<Outcome> outcomes = kv.batch(List.of(
                 Operation.rateLimit("limit", 1, HOUR, two),
