@@ -261,6 +261,24 @@ class SessionIndexAndEventsIT {
     }
 
     @Test
+    void second_change_of_id_creates_a_session_that_a_search_finds() {
+        List<String> heard = new ArrayList<>();
+        SessionTracker tracker =
+                new SessionTracker(keys, new KnownSessions(1 << 20), (type, id, data) -> heard.add(type + " " + id));
+        String id = logIn("ada").getId();
+        List<KvorumSession> logins = List.of(sessions.findById(id), sessions.findById(id));
+        for (KvorumSession login : logins) {
+            login.changeSessionId();
+            sessions.save(login);
+            tracker.onSaved(Optional.of(id), login.stored().orElseThrow());
+        }
+
+        assertThat(heard).containsExactly("CREATED " + logins.get(1).getId());
+        assertThat(sessions.findByPrincipalName("ada"))
+                .containsOnlyKeys(logins.get(0).getId(), logins.get(1).getId());
+    }
+
+    @Test
     void end_is_published_although_the_watch_skipped_the_session_and_its_change_of_id() {
         List<String> heard = new ArrayList<>();
         SessionTracker tracker =
