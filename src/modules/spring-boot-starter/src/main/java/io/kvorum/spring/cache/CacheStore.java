@@ -7,6 +7,8 @@ import io.kvorum.api.KvorumException;
 import io.kvorum.api.ListOptions;
 import io.kvorum.api.Operation;
 import io.kvorum.api.ReadOptions;
+import io.kvorum.api.UnavailableException;
+import io.kvorum.api.UnknownOutcomeException;
 import io.kvorum.api.WriteOptions;
 import java.time.Duration;
 import java.time.Instant;
@@ -198,7 +200,10 @@ final class CacheStore {
             return Optional.empty();
         } catch (KvorumException e) {
             if (!warnIfSkipped(e)) {
-                throw e;
+                if (e instanceof UnavailableException || e instanceof UnknownOutcomeException) {
+                    throw e;
+                }
+                log.skipped("could not store a value", e);
             }
             return Optional.empty();
         }
