@@ -5,7 +5,6 @@ import static io.kvorum.testing.Futures.await;
 import static io.kvorum.testing.Futures.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.client.GetOptions;
 import io.kvorum.client.MemoryKvClient;
 import io.kvorum.client.MemoryKvClient.Fault;
 import io.kvorum.client.UnknownOutcomeException;
@@ -147,10 +146,6 @@ class LeaseTest {
     /** Moves the wall clocks of the holder and the cluster, but neither the monotonic clock nor the timers. */
     private void sleep(long millis) {
         time.clock().setWallMillis(time.clock().wallMillis() + millis);
-    }
-
-    private String storedEtag() {
-        return await(cluster.get("lock:job", GetOptions.DEFAULT.linearizable())).etag();
     }
 
     @ParameterizedTest
