@@ -3,6 +3,7 @@
 import asyncio
 import sys
 from collections.abc import Callable, Iterator, Sequence
+from traceback import walk_tb
 
 from ._errors import LockLostError
 
@@ -30,16 +31,19 @@ def follows_cancellation(error: BaseException) -> bool:
         # A group's first failure cancels the other children, so only that one shows the reason.
         members = _members(each) if sys.version_info >= (3, 13) else _members(each)[:1]
         context = each.__context__
-        # A timeout of asyncio has its cancellation as the cause. That of anyio has a message.
-        if (
-            isinstance(each, TimeoutError)
-            and isinstance(context, asyncio.CancelledError)
-            and (context is each.__cause__ or context.args)
-        ):
+        if isinstance(context, asyncio.CancelledError) and _is_timeout_of(context, each):
             context = context.__context__
         return [context, *members]
 
     return any(isinstance(each, asyncio.CancelledError) for each in _walk(error, links))
+
+
+def _is_timeout_of(cancellation: BaseException, error: BaseException) -> bool:
+    """A timeout of asyncio has its cancellation as the cause, but one of anyio has no cause."""
+    if not isinstance(error, TimeoutError):
+        return False
+    modules = [frame.f_globals.get("__name__", "") for frame, _ in walk_tb(error.__traceback__)]
+    return cancellation is error.__cause__ or any(name.startswith("anyio.") for name in modules[-1:])
 
 
 def _members(error: BaseException) -> Sequence[BaseException]:

@@ -450,6 +450,9 @@ if sys.version_info >= (3, 11):
         async with asyncio.timeout(0):
             await asyncio.Event().wait()
 
+    async def time_out_in_a_socket() -> None:
+        raise TimeoutError
+
     async def time_out_in_anyio() -> None:
         with anyio.fail_after(0):
             await asyncio.Event().wait()
@@ -469,13 +472,14 @@ if sys.version_info >= (3, 11):
         await time_out()
 
     @pytest.mark.parametrize("is_grouped", [False, True])
-    @pytest.mark.parametrize("cleanup", [decline, time_out])
+    @pytest.mark.parametrize("cleanup", [decline, time_out, time_out_in_a_socket])
+    @pytest.mark.parametrize("message", [None, "shutting down"])
     def test_a_cancellation_is_recognized_behind_a_failed_cleanup(
-        mock: Mock, cleanup: Callable[[], Awaitable[None]], is_grouped: bool
+        mock: Mock, cleanup: Callable[[], Awaitable[None]], is_grouped: bool, message: str | None
     ) -> None:
         async def main() -> None:
             async def charge() -> None:
-                asyncio.get_running_loop().call_soon(call.cancel)
+                asyncio.get_running_loop().call_soon(call.cancel, message)
                 await wait_and_clean_up(cleanup)
 
             async with AsyncKvorum(mock("store").url, timeout=LONG) as kv:

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Applies a typed update to the stored document. A type drops the members that it does not know, and rounds numbers. So the <em>base</em>,
@@ -30,14 +31,34 @@ public final class ThreeWayMerge {
         try {
             String merged = apply(stored, base, changed, type, true);
             String reread = merged.equals(changed) ? changed : type.apply(merged);
+            if (reread.equals(changed)) {
+                return merged;
+            }
             // What was kept can change the meaning: a new subtype may read it, or a missing member may get a random
             // default.
-            return reread.equals(changed) ? merged : apply(merged, reread, type.apply(changed), type, false);
+            String wanted = type.apply(changed);
+            String corrected = apply(merged, reread, wanted, type, false);
+            if (type.apply(corrected).equals(wanted)) {
+                return corrected;
+            }
+            // The type converts an old form as it reads, or no two of its readings are alike.
+            String rewritten = besideUnknownMembers(stored, base, changed);
+            return type.apply(rewritten).equals(wanted) || !type.apply(changed).equals(wanted) ? rewritten : changed;
         } catch (IOException | RuntimeException unreadable) {
             // The stored text is not strict JSON, or the type refuses the mixture. The function's result must stay
             // readable.
             return changed;
         }
+    }
+
+    private static String besideUnknownMembers(String stored, String base, String changed) {
+        if (!Stream.of(stored, base, changed).allMatch(text -> JsonText.of(text).isObject())) {
+            return changed;
+        }
+        Map<String, JsonText> members = JsonText.of(stored).members();
+        members.keySet().removeAll(JsonText.of(base).members().keySet());
+        members.putAll(JsonText.of(changed).members());
+        return JsonText.object(members).toString();
     }
 
     private static String apply(String stored, String base, String changed, RoundTrip type, boolean mergesLists) {

@@ -192,4 +192,18 @@ class ThreeWayMergeTest {
         assertThat(ThreeWayMerge.merge("{a:1}", json("{'a':1}"), json("{'a':2}"), json -> json))
                 .isEqualTo(json("{'a':2}"));
     }
+
+    record Versioned(int version, long amount) {
+        Versioned {
+            amount = version < 2 ? 100 * amount : amount;
+            version = 2;
+        }
+    }
+
+    @Test
+    void a_type_that_converts_an_old_form_writes_the_new_one() throws IOException {
+        assertThat(updated(
+                        "{'version':1,'amount':5,'x':1}", Versioned.class, old -> new Versioned(2, old.amount() + 100)))
+                .isEqualTo("{'x':1,'version':2,'amount':600}");
+    }
 }

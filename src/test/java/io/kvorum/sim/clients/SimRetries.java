@@ -7,6 +7,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.request.Attempt;
+import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
@@ -137,7 +138,7 @@ final class SimRetries {
                                 () -> sendAndDropResponse(node, fields));
             } else if (faultDraw == 1) {
                 sendAndDropResponse(node, fields);
-            } else if (isProxied()) {
+            } else if (isProxied() && fields.contains(RequestFields.ID)) {
                 cluster.proxy()
                         .send(
                                 node,

@@ -12,6 +12,7 @@ import io.kvorum.storage.EngineType;
 import io.kvorum.storage.table.MemorySettings;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.WriteId;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -46,20 +47,31 @@ class FullHeapSchedulesTest {
     }
 
     @Test
-    void full_node_serves_a_large_take_and_its_repeat() {
-        PurgeScript script = new PurgeScript(EngineType.MEMORY, new MemorySettings(30_000, 1 << 20, 0, 0, 2_048), "{}");
+    void full_node_serves_large_takes_and_keeps_their_values_while_it_has_room() {
+        MemorySettings memory = new MemorySettings(1_000_000, 1 << 20, 0, 0, 2_048);
+        PurgeScript script = new PurgeScript(EngineType.MEMORY, memory, "{}");
         String large = "x".repeat(40_000);
-        script.put("upload", large);
-        assertThat(assertFailed(script.tryWrite(script.a, "new", large, RequestOptions.NONE)))
-                .hasMessageContaining("limit");
+        int keys = 0;
+        while (keys < 100
+                && script.tryWrite(script.a, "k" + keys, large, RequestOptions.NONE)
+                        .succeeded()) {
+            keys++;
+        }
         HybridTimestamp birth =
                 HybridTimestamp.ofMillis(script.a.process().clock().fastestMillis());
         RequestOptions take =
                 RequestOptions.NONE.with(RequestFields.TAKE, true).with(RequestFields.ID, new WriteId(birth, "shop"));
 
-        for (int attempt = 0; attempt < 2; attempt++) {
-            WriteAnswer taken = assertSucceeded(script.tryWrite(script.a, "upload", null, take));
+        // The first key is taken twice, as by a retry.
+        for (int i = -1; i < keys; i++) {
+            WriteAnswer taken = assertSucceeded(script.tryWrite(script.a, "k" + Math.max(i, 0), null, take));
             assertThat(taken.versioned().last().value().asText()).isEqualTo(large);
         }
+
+        assertThat(keys).isBetween(20, 30);
+        assertThat(IntStream.range(0, keys)
+                        .map(i -> script.a.storedRecord("k" + i).line().length)
+                        .sum())
+                .isLessThan((int) (memory.recordBytes() + memory.excessBytes()));
     }
 }

@@ -230,8 +230,9 @@ final class LockClient {
         }
         RequestOptions fields = write.nextAttempt(0);
         SimProxy proxy = cluster.proxy();
-        Future<WriteAnswer> sent =
-                proxy == null ? sender.send(node, fields) : proxy.send(node, target -> sender.send(target, fields));
+        Future<WriteAnswer> sent = proxy == null || !fields.contains(RequestFields.ID)
+                ? sender.send(node, fields)
+                : proxy.send(node, target -> sender.send(target, fields));
         return sent.transform(response -> {
             if (response.succeeded()) {
                 write.succeeded(response.result().timestamp(), null);
