@@ -1,6 +1,7 @@
 package io.kvorum.node;
 
 import io.kvorum.cluster.Member;
+import io.kvorum.config.BuildVersion;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.gateway.BusRelay;
 import io.kvorum.gateway.FollowerLimit;
@@ -15,6 +16,7 @@ import io.kvorum.request.RequestRules;
 import io.kvorum.runtime.DiskThread;
 import io.kvorum.runtime.FileWatch;
 import io.kvorum.runtime.VertxScheduler;
+import io.kvorum.version.Build;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -62,6 +64,7 @@ final class Healing implements AutoCloseable {
         background = new DiskThread("kvorum-healing-" + config.node().id(), loop::execute);
         wait = new HealingWait(
                 config,
+                Build.running(BuildVersion.read()),
                 address,
                 view,
                 new HealingWait.Ports(

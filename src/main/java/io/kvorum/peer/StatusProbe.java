@@ -8,7 +8,6 @@ import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.status.HealingStatus;
 import io.kvorum.cluster.status.NodeStatus;
-import io.kvorum.config.BuildVersion;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.PeerCall;
 import io.kvorum.protocol.PeerCalls;
@@ -36,11 +35,10 @@ public final class StatusProbe {
     private final PeerSettings settings;
     private final String levels;
 
-    public StatusProbe(Wire wire, PeerSettings settings) {
+    public StatusProbe(Wire wire, PeerSettings settings, Build build) {
         this.wire = wire;
         this.settings = settings;
-        int build = Build.running(BuildVersion.read()).highest();
-        this.levels = new SpokenLevels(build, build, 1, 1).toString();
+        this.levels = new SpokenLevels(build.highest(), build.highest(), 1, 1).toString();
     }
 
     /** Returns the responses of those nodes at the addresses that belong to a cluster of this name. Never fails. */

@@ -22,6 +22,7 @@ import io.kvorum.port.Tables;
 import io.kvorum.storage.StorageException;
 import io.kvorum.storage.metadata.Damage;
 import io.kvorum.text.NodeNames;
+import io.kvorum.version.Build;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Comparator;
@@ -82,11 +83,12 @@ public final class HealingWait {
             Clock clock,
             Supplier<Optional<String>> restartObstacle) {}
 
-    public HealingWait(KvorumConfig config, String address, NodeView view, Ports ports) {
+    public HealingWait(KvorumConfig config, Build build, String address, NodeView view, Ports ports) {
         this.config = config;
         this.view = view;
         this.ports = ports;
-        this.probe = new StatusProbe(ports.wire(), NodeOptions.peers(config, address, config.placement(), () -> 0));
+        this.probe =
+                new StatusProbe(ports.wire(), NodeOptions.peers(config, address, config.placement(), () -> 0), build);
     }
 
     /** Whether a salvage is the remedy. It is none for an I/O error, a failed fsync, a foreign directory or a newer format. */

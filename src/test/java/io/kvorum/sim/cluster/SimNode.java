@@ -284,7 +284,7 @@ public final class SimNode {
         boolean isHealing = healsNext;
         healsNext = false;
         HealingMark mark = new HealingMark(disk, tables);
-        HealingWait wait = process.enableHealing(tables);
+        HealingWait wait = process.enableHealing(tables, build.build());
         wait.result().onSuccess(replicas -> restartToHeal());
         Future<Void> begun = inBackground(() -> {
             if (isHealing) {

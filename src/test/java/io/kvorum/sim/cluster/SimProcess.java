@@ -56,6 +56,7 @@ import io.kvorum.storage.StorageSettings;
 import io.kvorum.testing.NodeStatuses;
 import io.kvorum.testing.SimTable;
 import io.kvorum.testing.SimTables;
+import io.kvorum.version.Build;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
@@ -285,9 +286,10 @@ public final class SimProcess {
     }
 
     /** Makes the process report damage, and wait for its turn to heal. Call this before {@link #start}. */
-    HealingWait enableHealing(SimTables ofDisk) {
+    HealingWait enableHealing(SimTables ofDisk, Build build) {
         healing = new HealingWait(
                 config,
+                build,
                 address,
                 view,
                 new HealingWait.Ports(disk, ofDisk, loop, ports.wire(), loop, clock, Optional::empty));
