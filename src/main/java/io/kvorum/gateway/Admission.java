@@ -65,6 +65,11 @@ public final class Admission {
         return requests() < maxRequests / 2 && tryAdmit();
     }
 
+    /** Counts a batch item that runs again. It is never refused, because the items behind it could wait for ever. */
+    void readmitItem() {
+        requests.incrementAndGet();
+    }
+
     private boolean tryAdmit() {
         if (requests.incrementAndGet() <= maxRequests) {
             return true;

@@ -30,6 +30,9 @@ import java.util.stream.Stream;
  * follow each other among a key's items share a Paxos round; rate limits count as adds here. Responses are delivered in
  * item order, unless the transport accepts any order. The next item is read only when there is capacity for it, so a
  * batch of any length needs little memory. Used on one event loop.
+ *
+ * <p>The first reads start before any size is known. While the node's memory is scarce, a result that would have to wait
+ * is therefore dropped. Its key is read again when the client is ready for it.
  */
 public final class BatchExecution {
     /** The maximum number of items that wait for their own response, or for that of an earlier item. */
@@ -41,10 +44,13 @@ public final class BatchExecution {
     /** The maximum total size of the pending items' values and responses. A single item may exceed it. */
     private static final long MAX_BYTES = 4L << 20;
 
+    /** The same while memory is scarce. Small results still fit, and so are read only once. */
+    private static final long MAX_BYTES_IF_SCARCE = 256 * 1024;
+
     /** The decay of the expected response size: each response lowers it by one part in this many. */
     private static final int FADING = 8;
 
-    /** A response larger than this counts against the node's body memory until it is delivered. */
+    /** The result of a read that is larger than this is refused if the node's body memory is used up. */
     private static final int LARGE_ANSWER = 64 * 1024;
 
     private final KeyRequests requests;
@@ -68,6 +74,13 @@ public final class BatchExecution {
     private long bytes;
     /** The expected size of a response, estimated from recent responses. */
     private long expected;
+
+    /** The responses that wait for an earlier one. They count against the node's body memory. */
+    private long waitingBytes;
+    /** The number of items whose result was dropped, and that have not started again. */
+    private int dropped;
+    /** The item that is being read again; null if there is none. */
+    private Place rereading;
 
     private boolean taking;
     private boolean stopped;
@@ -114,6 +127,8 @@ public final class BatchExecution {
         private Place nextOfKey;
         /** Whether a shared round has left the item out. */
         private boolean runsAlone;
+        /** Whether its result was dropped, and it has not started again. */
+        private boolean isDropped;
 
         private long bytes;
         private ItemAnswer answer;
@@ -161,12 +176,32 @@ public final class BatchExecution {
         }
         taking = true;
         try {
+            readDropped();
             takeItems();
         } finally {
             taking = false;
         }
         while (!dueAdds.isEmpty()) {
             beginAdds(dueAdds.remove());
+        }
+    }
+
+    /** Reads one key at a time, and only one whose result can be delivered at once. */
+    private void readDropped() {
+        while (dropped > 0 && rereading == null && (stopped || transport.hasRoom())) {
+            Place place = transport.keepsOrder()
+                    ? places.element()
+                    : places.stream().filter(each -> each.isDropped).findFirst().orElseThrow();
+            if (!place.isDropped) {
+                return;
+            }
+            place.isDropped = false;
+            dropped--;
+            rereading = place;
+            if (unanswered++ > 0) {
+                admission.readmitItem();
+            }
+            begin(place);
         }
     }
 
@@ -194,8 +229,13 @@ public final class BatchExecution {
     private boolean hasRoom() {
         return !stopped
                 && places.size() < (transport.isBackground() ? MAX_IN_BACKGROUND : MAX)
-                && (places.isEmpty() || bytes + expected < MAX_BYTES)
+                && (places.isEmpty() || fits(bytes + expected))
                 && transport.hasRoom();
+    }
+
+    private boolean fits(long wanted) {
+        return wanted < MAX_BYTES_IF_SCARCE
+                || (wanted < MAX_BYTES && !admission.bodies().isScarce());
     }
 
     private void leave() {
@@ -207,6 +247,7 @@ public final class BatchExecution {
     /** Starts no further items, because the client no longer waits for the responses. */
     public void stop() {
         stopped = true;
+        advance();
     }
 
     private void take(BatchItem item) {
@@ -294,9 +335,31 @@ public final class BatchExecution {
             answer = Future.failedFuture(refused);
         }
         answer.onComplete(done -> {
+            if (place == rereading) {
+                rereading = null;
+            } else if (done.succeeded() && shouldDrop(place, done.result())) {
+                drop(place, done.result());
+                return;
+            }
             ended(place, done);
             continueWith(place.nextOfKey);
         });
+    }
+
+    private boolean shouldDrop(Place place, ItemAnswer result) {
+        boolean waitsForEarlier = transport.keepsOrder() && place != places.peek();
+        boolean lacksRoom =
+                !transport.hasRoom() || (waitsForEarlier && waitingBytes + result.length() >= MAX_BYTES_IF_SCARCE);
+        return lacksRoom && !mayWrite(place) && admission.bodies().isScarce();
+    }
+
+    /** The later items of the key go on waiting for this one. Its size keeps further items from starting. */
+    private void drop(Place place, ItemAnswer result) {
+        place.isDropped = true;
+        dropped++;
+        keep(place, result.length());
+        unanswered--;
+        leave();
     }
 
     private void requireWanted() {
@@ -322,6 +385,7 @@ public final class BatchExecution {
         unanswered--;
         leave();
         place.answer = kept(place, answer);
+        waitingBytes += place.answer.length();
         sender.itemEnded(outcome(place));
         keep(place, place.answer.length());
         expected = Math.max(answer.length(), expected - expected / FADING);
@@ -349,7 +413,8 @@ public final class BatchExecution {
 
     private void handOn(Place place, ItemAnswer answer) {
         keep(place, 0);
-        admission.bodies().release(counted(place.answer));
+        waitingBytes -= place.answer.length();
+        admission.bodies().release(place.answer.length());
         transport.answer(answer);
     }
 
@@ -360,17 +425,13 @@ public final class BatchExecution {
     /** Reserves memory for a response and returns it, or returns a problem document if there is not enough memory. */
     private ItemAnswer kept(Place place, ItemAnswer answer) {
         try {
-            admission.bodies().reserveForResponse(counted(answer), mayWrite(place));
+            admission.bodies().reserveForResponse(answer.length(), mayWrite(place) || answer.length() <= LARGE_ANSWER);
             return answer;
         } catch (KvorumException refused) {
             ItemAnswer problem = problem(place, refused);
-            admission.bodies().reserveForResponse(counted(problem), true);
+            admission.bodies().reserveForResponse(problem.length(), true);
             return problem;
         }
-    }
-
-    private static int counted(ItemAnswer answer) {
-        return answer.length() > LARGE_ANSWER ? answer.length() : 0;
     }
 
     private static boolean mayWrite(Place place) {

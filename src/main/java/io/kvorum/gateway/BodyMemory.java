@@ -62,6 +62,11 @@ public final class BodyMemory {
         reservedBytes.addAndGet(-bytes);
     }
 
+    /** Whether over half of the memory is in use. Batches then hold little, which leaves the rest to other requests. */
+    public boolean isScarce() {
+        return reservedBytes() > limit() / 2;
+    }
+
     /** The current limit for all bodies together, in bytes. */
     public long limit() {
         return limit.getAsLong();

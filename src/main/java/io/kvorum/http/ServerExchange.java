@@ -88,6 +88,9 @@ final class ServerExchange implements Exchange {
     /** Null unless {@link #hasItems} is true. */
     private FailedItems failedItems;
 
+    /** The task of {@link #onDisconnect}. */
+    private Runnable whenDisconnected = () -> {};
+
     ServerExchange(
             Exchanges owner,
             HttpServerRequest request,
@@ -305,6 +308,7 @@ final class ServerExchange implements Exchange {
 
     @Override
     public void onDisconnect(Runnable task) {
+        whenDisconnected = task;
         request.response().closeHandler(closed -> task.run());
     }
 
@@ -371,6 +375,11 @@ final class ServerExchange implements Exchange {
             memory.release();
         }
         boolean disconnected = writer.isClosed();
+        if (disconnected && streamed) {
+            // The client may have left before the stream's producer listened for that. Nothing else would free its
+            // buffer.
+            whenDisconnected.run();
+        }
         Answer actual = disconnected ? answer : reserveOrRefuse(answer);
         Future<Void> stream = disconnected ? null : write(actual);
         if (!request.isEnded() && !streamed) {

@@ -2,6 +2,7 @@ package io.kvorum.http.batch;
 
 import io.kvorum.gateway.BatchExecution;
 import io.kvorum.gateway.BatchItem;
+import io.kvorum.gateway.BodyMemory;
 import io.kvorum.gateway.ItemAnswer;
 import io.kvorum.http.exchange.Answer;
 import io.kvorum.http.exchange.MediaType;
@@ -22,7 +23,7 @@ final class BatchAnswer implements BatchExecution.Transport {
     private static final int SHORT_BYTES = 64 * 1024;
     /**
      * The maximum number of response bytes buffered for the client. Some clients send all their items before reading
-     * the first result.
+     * the first result. While the node's memory is scarce, only {@link #SHORT_BYTES} are buffered.
      */
     private static final int MAX_BYTES = 4 * 1024 * 1024;
 
@@ -51,7 +52,8 @@ final class BatchAnswer implements BatchExecution.Transport {
     private final boolean array;
     private final BatchExecution batch;
     private final Promise<Answer> answer = Promise.promise();
-    private final ResponseBuffer ready = new ResponseBuffer();
+    private final BodyMemory memory;
+    private final ResponseBuffer ready;
     /** The scheduler for unordered mode; null if results keep the order of the items. */
     private Scheduler scheduler;
 
@@ -68,6 +70,8 @@ final class BatchAnswer implements BatchExecution.Transport {
     private boolean isBackground;
     private boolean begun;
     private boolean closed;
+    /** Whether the client has left, so that nothing would take the buffered results. */
+    private boolean isAbandoned;
 
     /**
      * Creates the transport without starting the batch.
@@ -76,7 +80,9 @@ final class BatchAnswer implements BatchExecution.Transport {
      * @param type the response's media type: JSON puts the results in an array, and NDJSON and the
      *     {@link DetachedForm} put each on its own line
      */
-    BatchAnswer(Function<BatchExecution.Transport, BatchExecution> batch, String type) {
+    BatchAnswer(Function<BatchExecution.Transport, BatchExecution> batch, String type, BodyMemory memory) {
+        this.memory = memory;
+        this.ready = new ResponseBuffer(memory);
         this.array = type.equals(MediaType.JSON_NAME);
         this.type = type.equals(MediaType.NDJSON_NAME) ? MediaType.NDJSON_IN_UTF8 : type;
         this.batch = batch.apply(this);
@@ -127,8 +133,9 @@ final class BatchAnswer implements BatchExecution.Transport {
 
     /** Starts no further items, because the client no longer reads the results. */
     void stop() {
-        batch.stop();
         source = NOTHING;
+        isAbandoned = true;
+        batch.stop();
         tell(false);
     }
 
@@ -143,7 +150,8 @@ final class BatchAnswer implements BatchExecution.Transport {
 
     @Override
     public boolean hasRoom() {
-        return released.isComplete() && ready.size() < MAX_BYTES;
+        return released.isComplete()
+                && (ready.size() < SHORT_BYTES || (ready.size() < MAX_BYTES && !memory.isScarce()));
     }
 
     /** Appends a result. Each result gets its own line, even in an array, because a person may read the response. */
@@ -180,6 +188,9 @@ final class BatchAnswer implements BatchExecution.Transport {
         if (done && array && !closed) {
             ready.write(begun ? CLOSE : EMPTY);
             closed = true;
+        }
+        if (isAbandoned) {
+            ready.takeAll();
         }
         boolean due = ready.size() > 0 && (gathering == null || ready.size() >= SHORT_BYTES);
         if (!answer.future().isComplete()) {

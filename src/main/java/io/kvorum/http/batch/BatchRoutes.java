@@ -143,7 +143,9 @@ public final class BatchRoutes {
         accept.require(form);
         String type = form.equals(MediaType.NDJSON_NAME) && accept.listsDetached() ? DetachedForm.TYPE : form;
         BatchAnswer answer = new BatchAnswer(
-                transport -> gateway.batch(new HttpSender(exchange), others, exchange.requestId(), transport), type);
+                transport -> gateway.batch(new HttpSender(exchange), others, exchange.requestId(), transport),
+                type,
+                gateway.bodies());
         if (allowsAnyOrder(exchange)) {
             answer.answerInAnyOrder(scheduler);
             exchange.putHeader(WatchRoutes.BUFFERING, "no");

@@ -1,12 +1,16 @@
 package io.kvorum.http.batch;
 
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import io.kvorum.gateway.BodyMemory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 
-/** The unsent part of a response. Small arrays are joined into one piece, and a large one is a piece that is not copied. */
+/**
+ * The unsent part of a response, which counts against the node's body memory. Small arrays are joined into one piece, and a
+ * large one is a piece that is not copied.
+ */
 final class ResponseBuffer {
     /** From this size on, copying an array costs more than sending it apart. */
     private static final int LARGE_BYTES = 64 * 1024;
@@ -15,7 +19,13 @@ final class ResponseBuffer {
     /** What follows the pieces. */
     private final ByteArrayBuilder open = new ByteArrayBuilder();
 
+    private final BodyMemory memory;
+
     private long size;
+
+    ResponseBuffer(BodyMemory memory) {
+        this.memory = memory;
+    }
 
     long size() {
         return size;
@@ -31,19 +41,26 @@ final class ResponseBuffer {
             pieces.add(takeOpen());
         }
         pieces.add(bytes);
-        size += bytes.length;
+        grow(bytes.length);
     }
 
     /** Appends a copy of the first bytes of an array. */
     void write(byte[] bytes, int length) {
         open.write(bytes, 0, length);
-        size += length;
+        grow(length);
+    }
+
+    /** Is never refused, because the bytes may report writes. */
+    private void grow(int bytes) {
+        size += bytes;
+        memory.reserveForResponse(bytes, true);
     }
 
     /** Removes the first piece, which is empty if the buffer is. */
     byte[] take() {
         byte[] piece = pieces.isEmpty() ? takeOpen() : pieces.remove();
         size -= piece.length;
+        memory.release(piece.length);
         return piece;
     }
 

@@ -22,17 +22,22 @@ import io.kvorum.runtime.SystemClock;
 import io.kvorum.testing.Configs;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.json.JsonObject;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How much of a batch is under way at one time. */
 class BatchAnswerTest {
     private static final String VALUE = "x".repeat(900);
+    private static final String LARGE_VALUE = "x".repeat(100_000);
 
     private final List<Promise<Object>> asked = new ArrayList<>();
     private final Queue<Runnable> later = new ArrayDeque<>();
@@ -45,6 +50,7 @@ class BatchAnswerTest {
 
     private Admission admission;
     private boolean answering;
+    private String stored = VALUE;
 
     /** Answers when the test does, or at once. */
     private final class Coordinator implements Bus {
@@ -65,8 +71,8 @@ class BatchAnswerTest {
         }
     }
 
-    private static Object value(String key) {
-        return ApiFixture.read(key, ApiFixture.text(VALUE));
+    private Object value(String key) {
+        return ApiFixture.read(key, ApiFixture.text(stored));
     }
 
     /** Reads of so many keys. */
@@ -98,7 +104,8 @@ class BatchAnswerTest {
                 new NodeBus(new Coordinator(), "node1"), () -> config, new SystemClock(), scheduler, admission);
         return new BatchAnswer(
                 transport -> gateway.batch(Sender.TRUSTED, operation -> RequestOptions.NONE, "id", transport),
-                MediaType.NDJSON_NAME);
+                MediaType.NDJSON_NAME,
+                admission.bodies());
     }
 
     private void runAllLater() {
@@ -226,6 +233,81 @@ class BatchAnswerTest {
         assertThat(asked).hasSize(256);
         assertThat(answer.isComplete()).isTrue();
         assertThat(admission.requests()).isOne();
+    }
+
+    /** Starts 256 reads while the memory has room for 20 large results, and answers them from the last to the first. */
+    private Future<Answer> readLargeValues(BatchAnswer batch) {
+        admission.bodies().reserveForResponse(BODY_BYTES - 20L * LARGE_VALUE.length(), true);
+        Future<Answer> answer = batch.run(new Reads(256));
+        answering = true;
+        stored = LARGE_VALUE;
+        for (int i = 255; i >= 0; i--) {
+            asked.get(i).complete(ApiFixture.read("k" + i, ApiFixture.text(LARGE_VALUE)));
+        }
+        return answer;
+    }
+
+    private long heldValues() {
+        return 20 - (BODY_BYTES - admission.bodies().reservedBytes()) / LARGE_VALUE.length();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_slow_reader_gets_every_large_value_while_the_node_holds_only_a_few(boolean isOrdered) {
+        BatchAnswer batch = batch();
+        if (!isOrdered) {
+            batch.answerInAnyOrder(scheduler);
+        }
+        Answer answer = readLargeValues(batch).result();
+        assertThat(admission.requests()).isLessThan(3);
+
+        List<String> keys = new ArrayList<>();
+        for (byte[] piece = answer.parts().get(0); piece != null; piece = next(answer)) {
+            assertThat(heldValues()).isLessThan(6);
+            new String(piece, UTF_8).lines().map(JsonObject::new).forEach(result -> {
+                assertThat(result.getString("value")).hasSameSizeAs(LARGE_VALUE);
+                keys.add(result.getString("key"));
+            });
+        }
+
+        List<String> all = IntStream.range(0, 256).mapToObj(i -> "k" + i).toList();
+        assertThat(keys).containsExactlyInAnyOrderElementsOf(all);
+        assertThat(keys.equals(all)).isEqualTo(isOrdered);
+        assertThat(asked).hasSizeLessThan(2 * 256);
+        assertThat(heldValues()).isZero();
+        assertThat(admission.requests()).isOne();
+    }
+
+    @Test
+    void a_stalled_reader_that_leaves_frees_all_memory_and_nothing_is_read_again() {
+        BatchAnswer batch = batch();
+        readLargeValues(batch);
+        assertThat(heldValues()).isPositive();
+        int reads = asked.size();
+
+        batch.stop();
+
+        assertThat(heldValues()).isZero();
+        assertThat(admission.requests()).isOne();
+        assertThat(asked).hasSize(reads);
+    }
+
+    @Test
+    void with_enough_memory_no_value_is_read_twice_and_unsent_results_count() {
+        Future<Answer> answer = batch().run(new Reads(100));
+        for (int i = 99; i >= 0; i--) {
+            asked.get(i).complete(ApiFixture.read("k" + i, ApiFixture.text(LARGE_VALUE)));
+        }
+        assertThat(admission.bodies().reservedBytes()).isGreaterThan(99L * LARGE_VALUE.length());
+
+        long lines = 1;
+        for (byte[] piece = next(answer.result()); piece != null; piece = next(answer.result())) {
+            lines += lines(piece);
+        }
+
+        assertThat(lines).isEqualTo(100);
+        assertThat(asked).hasSize(100);
+        assertThat(admission.bodies().reservedBytes()).isZero();
     }
 
     @Test
