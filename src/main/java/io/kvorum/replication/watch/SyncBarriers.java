@@ -32,6 +32,7 @@ final class SyncBarriers {
     private WatchId id;
     private WatchEvent.Synced synced;
     private long idAtChange;
+    private boolean hasSucceeded;
 
     SyncBarriers(View view, WatchContext context) {
         this.view = view;
@@ -41,6 +42,11 @@ final class SyncBarriers {
     /** The running barrier; null if there is none. */
     SyncBarrier running() {
         return running;
+    }
+
+    /** Whether any barrier has succeeded. Until then the view is loading, and serves no follower. */
+    boolean hasSucceeded() {
+        return hasSucceeded;
     }
 
     /** Why the last barrier failed; null if it succeeded. */
@@ -153,6 +159,7 @@ final class SyncBarriers {
     private void succeeded(SyncBarrier.Result result, Promise<Void> forAllOrNull) {
         boolean isForAll = forAllOrNull != null || failure != null;
         last = result;
+        hasSucceeded = true;
         id = null;
         failure = null;
         failures = 0;

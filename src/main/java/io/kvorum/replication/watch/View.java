@@ -100,6 +100,11 @@ final class View {
         return isOpen;
     }
 
+    /** The estimated heap usage of the view. */
+    long bytes() {
+        return BYTES + subscriptionBytes(members) + keys.bytes();
+    }
+
     /** Advances and returns a logical clock that orders notices, reads, barriers and the arrival of followers. */
     long step() {
         return ++steps;

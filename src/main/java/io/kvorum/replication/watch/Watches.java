@@ -18,12 +18,12 @@ import io.kvorum.storage.journal.KeyFilter;
 import io.kvorum.storage.journal.KeyFilterMap;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -47,7 +47,6 @@ public final class Watches implements Subsystem, TopologyListener {
 
     private static final long KEY_LINGER_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long LAST_BARRIER_MILLIS = 1_000;
-    private static final int LARGE_SHARE = 4;
 
     private final WatchContext context;
     private final KeyFilterMap<View> views = new KeyFilterMap<>();
@@ -98,6 +97,7 @@ public final class Watches implements Subsystem, TopologyListener {
         WatchId since = request.since() == null ? null : WatchId.decode(request.since(), filter);
         View view = views.get(filter);
         if (view == null) {
+            context.memory().requireRoom(filter);
             view = new View(filter, context, feeds, this::closed);
             views.put(filter, view);
         }
@@ -179,6 +179,7 @@ public final class Watches implements Subsystem, TopologyListener {
                 view.close(null);
             }
         }
+        context.memory().forgetRefusalsBefore(now - PREFIX_LINGER_NANOS);
         boolean barriersAreDue = ++ticks % TICKS_BETWEEN_BARRIERS == 0;
         for (View view : allViews()) {
             if (barriersAreDue) {
@@ -226,12 +227,16 @@ public final class Watches implements Subsystem, TopologyListener {
     private void shedSoon() {
         if (!isShedding) {
             isShedding = true;
-            context.scheduler().after(1, this::shed);
+            // A view may finish its load in between, and is still the one that did not fit.
+            Set<View> running = views.values().stream()
+                    .filter(view -> view.barriers().hasSucceeded())
+                    .collect(Collectors.toSet());
+            context.scheduler().after(1, () -> shed(running));
         }
     }
 
     /** Frees memory, starting with what is cheapest to lose. */
-    private void shed() {
+    private void shed(Set<View> running) {
         isShedding = false;
         WatchMemory memory = context.memory();
         while (memory.isExceeded() && !unused.isEmpty()) {
@@ -246,21 +251,30 @@ public final class Watches implements Subsystem, TopologyListener {
             largestFirst.stream().takeWhile(view -> memory.isExceeded()).forEachOrdered(view -> view.dropGone(all));
         }
         while (memory.isExceeded()) {
-            View refused = toRefuse();
-            refused.close(new WatchEvent.Failed(
-                    memory.refusal(refused.filter(), refused.keys().size())));
+            refuse(toRefuse(running));
         }
     }
 
     /**
-     * The view to close: the largest if it uses a substantial share of the memory, otherwise the youngest, so that
-     * established watches continue.
+     * The view to close: one that is too large by itself, or else the largest that is still loading, or else the youngest.
+     * So no view ends for one that came after it.
      */
-    private View toRefuse() {
+    private View toRefuse(Set<View> running) {
         List<View> all = allViews();
-        View largest = Collections.max(
-                all, Comparator.comparingLong(view -> view.keys().bytes()));
-        return largest.keys().bytes() >= bytes() / LARGE_SHARE ? largest : all.get(all.size() - 1);
+        return all.stream()
+                .filter(view -> !running.contains(view) || context.memory().isTooLarge(view.bytes()))
+                .max(Comparator.comparingLong(View::bytes))
+                .orElse(all.get(all.size() - 1));
+    }
+
+    private void refuse(View view) {
+        WatchMemory memory = context.memory();
+        view.close(
+                memory.isTooLarge(view.bytes())
+                        ? new WatchEvent.Failed(
+                                memory.tooLarge(view.filter(), view.keys().size()))
+                        : new WatchEvent.Stale(memory.crowdedOut(
+                                view.filter(), view.bytes(), context.clock().nanoTime())));
     }
 
     /** Dispatches the feeds' results to the views. */

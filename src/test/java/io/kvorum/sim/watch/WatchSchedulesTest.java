@@ -457,6 +457,51 @@ class WatchSchedulesTest {
         assertThat(script.node(1).process().coordinator().watches().bytes()).isLessThan(3_000);
     }
 
+    /** Follows eight keys at node 1, which fill most of its memory for watches, and writes a few more under "b/". */
+    private static SimFollower followMostOfTheMemory(WatchScript script, int otherKeys) {
+        IntStream.range(0, 8).forEach(i -> script.writeAll(1, PREFIX + i, PUT));
+        IntStream.range(0, otherKeys).forEach(i -> script.writeAll(1, "b/" + i, PUT));
+        return script.follow(1);
+    }
+
+    @Test
+    void new_watch_never_ends_a_larger_running_one_and_gets_in_once_there_is_room() {
+        WatchScript script = WatchScript.shortOfMemory();
+        SimFollower running = followMostOfTheMemory(script, 6);
+        SimFollower newcomer = script.newFollower(new WatchRequest("b/", false, true, false, null));
+
+        newcomer.connect(script.node(1));
+        script.await("the refusal", () -> !newcomer.isConnected());
+
+        assertThat(newcomer.lastFailure()).contains(FailureCode.TOO_MANY_FOLLOWERS);
+        script.writeAll(1, PREFIX + 0, PUT);
+        assertThat(script.changes(running, 0)).singleElement().asString().startsWith("put a/0");
+
+        long sweeps = script.cluster().calls("sweep");
+        newcomer.connect(script.node(1));
+        script.advance(STEP_MILLIS);
+        assertThat(newcomer.isConnected()).isFalse();
+        assertThat(script.cluster().calls("sweep")).as("no second load").isEqualTo(sweeps);
+
+        running.disconnect();
+        script.advance(61_000);
+        assertThat(script.connect(newcomer, 1)).endsWith("synced");
+    }
+
+    @Test
+    void watch_that_grows_outlasts_a_later_one() {
+        WatchScript script = WatchScript.shortOfMemory();
+        SimFollower older = followMostOfTheMemory(script, 1);
+        SimFollower younger = script.newFollower(new WatchRequest("b/", false, true, false, null));
+        script.connect(younger, 1);
+
+        IntStream.range(8, 12).forEach(i -> script.writeAll(1, PREFIX + i, PUT));
+
+        assertThat(script.changes(older, STEP_MILLIS)).hasSize(4);
+        assertThat(older.isConnected()).isTrue();
+        assertThat(younger.lastFailure()).contains(FailureCode.TOO_MANY_FOLLOWERS);
+    }
+
     @Test
     void values_are_sent_although_there_is_no_room_to_keep_them() {
         WatchScript script = WatchScript.shortOfMemory();

@@ -16,7 +16,6 @@ import io.kvorum.sim.watch.WatchedWrites.WriteSpec;
 import io.kvorum.version.Versioned;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -179,7 +178,9 @@ public final class WatchWorkload {
     private boolean isRefused(SimFollower follower) {
         return plan.isShortOfMemory()
                 && !follower.isConnected()
-                && follower.lastFailure().equals(Optional.of(FailureCode.PREFIX_TOO_LARGE));
+                && follower.lastFailure()
+                        .filter(code -> code == FailureCode.PREFIX_TOO_LARGE || code == FailureCode.TOO_MANY_FOLLOWERS)
+                        .isPresent();
     }
 
     /**
