@@ -82,7 +82,7 @@ public final class RawClient {
     }
 
     /**
-     * Removes a node, unless the other members lack the space for its keys. If requests could fail otherwise, the node
+     * Removes a node, unless the other members lack the space for its keys. A running node usually
      * stays a member until the others have copied its keys, and the response names it in {@code leaving}.
      *
      * @param id the node's id

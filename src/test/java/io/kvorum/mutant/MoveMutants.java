@@ -229,10 +229,14 @@ final class MoveMutants {
     private static final List<Mutant> WAITS = List.of(
             Mutant.of("rebooting-member-is-absent", "A move goes on without a member after a minute.")
                     .in(PLANNER, "? SHORT_WAIT : UNTIL_ABSENT", "? SHORT_WAIT : SHORT_WAIT")
-                    .caughtByTest(REBOOTS + "move_waits_through_the_reboot_of_any_node", "it only causes copying"),
+                    .caughtByTest(
+                            REBOOTS + "move_waits_through_the_reboot_of_any_node_that_it_keeps",
+                            "it only causes copying"),
             Mutant.of("reboot-calls-a-move-off", "A move is called off after a minute without a node that it needs.")
                     .in(PLANNER, "? SHORT_WAIT : UNTIL_CALLED_OFF", "? SHORT_WAIT : SHORT_WAIT")
-                    .caughtByTest(REBOOTS + "move_waits_through_the_reboot_of_any_node", "it only discards the copy"),
+                    .caughtByTest(
+                            REBOOTS + "move_waits_through_the_reboot_of_any_node_that_it_keeps",
+                            "it only discards the copy"),
             Mutant.of("move-waits-for-ever", "A move is not called off although its newcomer never returns.")
                     .in(PLANNER, "isDownFor(id, untilCalledOff(id))", "false")
                     .caughtByTest(
@@ -456,7 +460,10 @@ final class MoveMutants {
                     .in("replication/trust/MemberEvidence.java", " || topology.hasApplied(self)", "")
                     .caughtByTest(DEAD_ZONE, "two members must be dead"),
             Mutant.of("leave-is-always-immediate", "A member leaves without a move although another one is dead.")
-                    .in("replication/moves/OperatorRequests.java", "Departure.needsMove(id, topology, alone)", "false")
+                    .in(
+                            "replication/moves/OperatorRequests.java",
+                            "Departure.isOnlyOneOutOfService(id, topology, alone)",
+                            "true")
                     .caughtByTest(DEAD_SUCCESSOR, "a member must stay dead"),
             Mutant.of(
                             "newcomers-wait-for-each-other",

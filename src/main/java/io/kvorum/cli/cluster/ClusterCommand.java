@@ -174,7 +174,7 @@ public final class ClusterCommand {
             name = "leave",
             description = {
                 "Remove a node from the cluster.",
-                "If another member is down or another change is in progress, the node stays a member until the others have copied its keys."
+                "A running node stays a member until the others have copied its keys. With --wait, the command returns when you can stop it."
             },
             exitCodeList = {
                 "0:the node is no longer a member, or (without --wait) its removal was accepted",
@@ -205,8 +205,8 @@ public final class ClusterCommand {
             JsonObject answer = change(client -> force ? client.leave(id) : client.leaveGracefully(id));
             if (answer.getJsonArray("leaving", new JsonArray()).contains(id)) {
                 console()
-                        .tell(id + " will leave once the other members have copied its keys. Run \"kvorum cluster"
-                                + " status\" to follow the progress");
+                        .tell(id + " will leave once the other members have copied its keys. If it is running, do"
+                                + " not stop it before. Run \"kvorum cluster status\" to follow the progress");
                 awaitRemoval(id);
             } else {
                 await(answer, down, "you can now stop " + id);

@@ -15,10 +15,10 @@ import java.util.stream.Stream;
  * <table>
  * <caption>When a member leaves</caption>
  * <tr><th>Situation</th><th>The member leaves</th></tr>
- * <tr><td>all other members are up, and nothing else is changing</td>
+ * <tr><td>it is down, all other members are up, and nothing else is changing</td>
  *     <td>immediately; the others then rebalance</td></tr>
- * <tr><td>another member is down or receiving, or another change is in progress</td>
- *     <td>at the end of a move, so that no request fails</td></tr>
+ * <tr><td>it is up, another member is down or receiving, or another change is in progress</td>
+ *     <td>at the end of a move, so that no key loses a replica in service</td></tr>
  * <tr><td>it is receiving keys itself, too many members are down for a move, or only N are left and no move is adding
  *         one</td>
  *     <td>immediately</td></tr>
@@ -46,14 +46,14 @@ final class Departure {
     }
 
     /**
-     * Whether requests could fail if the member left immediately. Its successors serve no reads while they receive, so
-     * all other replicas must be in service.
+     * Whether a move would gain nothing, because the leaver is out of service and all other replicas are in it. Its keys
+     * then lack one replica either way.
      */
-    static boolean needsMove(String leaver, Topology topology, MovePlan plan) {
-        return topology.layout().isMoving()
-                || topology.layout().wanted() != null
-                || !topology.joining().isEmpty()
-                || Stream.concat(plan.silent().stream(), busy(plan)).anyMatch(id -> !id.equals(leaver));
+    static boolean isOnlyOneOutOfService(String leaver, Topology topology, MovePlan plan) {
+        return !topology.layout().isMoving()
+                && topology.layout().wanted() == null
+                && topology.joining().isEmpty()
+                && Stream.concat(plan.silent().stream(), busy(plan)).toList().equals(List.of(leaver));
     }
 
     /**

@@ -26,6 +26,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Membership changes while some members are dead, and how those members catch up when they return. */
 @Tag("long")
@@ -61,6 +63,51 @@ class AbsentMemberSchedulesTest {
 
     private static VoterLists voterLists(MoveScript script, int at) {
         return script.voterState(at).lists();
+    }
+
+    @Test
+    void running_member_serves_until_it_has_left_so_another_one_may_crash_meanwhile() {
+        MoveScript script = MoveScript.of(4);
+        script.hold(".* transfer");
+        assertThat(leave(script, 4)).isEqualTo("ok");
+        script.advance(5_000);
+
+        MoveTraffic traffic = startTrafficWithout(script, 3);
+        script.advance(10_000);
+
+        traffic.assertNothingFailed();
+        script.release();
+        script.start(3);
+        traffic.assertNothingLostAmong(1, 2, 3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void leaver_that_is_stopped_after_the_command_is_not_waited_for(boolean hasMoveBegun) {
+        MoveScript script = MoveScript.of(4);
+        script.drop(".* transfer");
+        assertThat(leave(script, 4)).isEqualTo("ok");
+        if (hasMoveBegun) {
+            script.await("the move", () -> script.topology(1).layout().isMoving());
+        }
+        MoveTraffic traffic = startTrafficWithout(script, 4);
+        script.drop("");
+
+        script.advance(20_000);
+
+        assertThat(script.topology(1).memberIds()).isEqualTo(ids(1, 2, 3));
+        traffic.assertNothingFailedAmong(1, 2, 3);
+    }
+
+    @Test
+    void only_dead_member_leaves_immediately() {
+        MoveScript script = MoveScript.of(4);
+        script.crash(4);
+        script.advance(DETECTION_MILLIS);
+
+        assertThat(leave(script, 4)).isEqualTo("ok");
+
+        assertThat(script.topology(1).memberIds()).isEqualTo(ids(1, 2, 3));
     }
 
     @Test

@@ -84,10 +84,25 @@ class MoveRebootSchedulesTest {
         assertThat(script.holders(copiedKey, "v", newcomer)).containsExactly(newcomer);
     }
 
-    /** Node 1 proposes, 2 stays, 3 leaves and 4 joins. */
+    @Test
+    void move_goes_on_without_a_leaver_that_reboots() {
+        MoveScript started = MoveScript.of(3);
+        MoveTraffic traffic = new MoveTraffic(started);
+        beginMove(started, 1, 2, 4);
+
+        reboot(traffic::slowDownFor, 3);
+
+        script.drop("");
+        traffic.assertNothingLostAmong(1, 2, 4);
+        ElectedLayout layout = script.topology(newcomer).layout();
+        assertThat(layout.last()).isEqualTo(move);
+        assertThat(layout.absentFromLast()).isEqualTo(ids(3));
+    }
+
+    /** Node 1 proposes, 2 stays and 4 joins. */
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4})
-    void move_waits_through_the_reboot_of_any_node(int node) {
+    @ValueSource(ints = {1, 2, 4})
+    void move_waits_through_the_reboot_of_any_node_that_it_keeps(int node) {
         MoveScript started = MoveScript.of(3);
         MoveTraffic traffic = new MoveTraffic(started);
         beginMove(started, 1, 2, 4);

@@ -86,7 +86,7 @@ class TransferSchedulesTest {
         switch (operation) {
             case "rebuild" -> loseDisk(3);
             case "move" -> script.requestMoveTo(1, 2, 3, 4);
-            case "leave" -> script.requestOrFail(1, new CoordinatorMessages.Leave("node4", false));
+            case "leave" -> script.requestOrFail(1, new CoordinatorMessages.Leave("node4", true));
             default -> joinImmediately();
         }
         script.drop(REPAIRS);
@@ -135,7 +135,7 @@ class TransferSchedulesTest {
         bootstrap(4, DISK);
         long ofLeaver = keyCountOn(4);
 
-        script.requestOrFail(1, new CoordinatorMessages.Leave("node4", false));
+        script.requestOrFail(1, new CoordinatorMessages.Leave("node4", true));
 
         assertAllArrive(1, 2, 3);
         assertThat(transferred()).isEqualTo(ofLeaver);
@@ -157,7 +157,7 @@ class TransferSchedulesTest {
         long copied = KEYS.size() - keyCountOn(3) + 16;
         script.drop(REPAIRS + "|[12]>. transfer");
         script.hold("3>4 transfer");
-        script.requestOrFail(1, new CoordinatorMessages.Leave("node4", false));
+        script.requestOrFail(1, new CoordinatorMessages.Leave("node4", true));
         script.await("the comparison with a member", () -> transferred() > copied);
         script.release();
         // The offer takes effect only after a disk write, which the comparison must outlast.
