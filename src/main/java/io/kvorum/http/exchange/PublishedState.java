@@ -26,6 +26,9 @@ public interface PublishedState {
     /** Reports that a call of the given node is being served. */
     default void heardFrom(String node) {}
 
+    /** Reports a request for keys, from a client or from its coordinator. Copies yield to such requests. */
+    default void countRequest() {}
+
     /** Whether the node knows that it is excluded, and so refuses all clients' requests. */
     default boolean isExcluded() {
         return false;

@@ -21,6 +21,7 @@ import io.vertx.core.Promise;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -35,6 +36,7 @@ public final class NodeView implements PublishedState {
     private final ServingCheck serving;
     private final NodeHealth health;
     private final MemberSilences silences = new MemberSilences();
+    private final LongAdder requests = new LongAdder();
     private final Promise<Void> restartRequired = Promise.promise();
     private final Promise<Void> checkRequired = Promise.promise();
     private volatile BooleanSupplier isExcluded = () -> false;
@@ -85,6 +87,16 @@ public final class NodeView implements PublishedState {
     @Override
     public void heardFrom(String caller) {
         silences.end(caller);
+    }
+
+    @Override
+    public void countRequest() {
+        requests.increment();
+    }
+
+    /** A number that rises with every {@link #countRequest}. */
+    public long requests() {
+        return requests.sum();
     }
 
     /** Sets the source of this node's own exclusion, on which its supervisor acts. */

@@ -8,6 +8,7 @@ import io.kvorum.ring.KeyRanges;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /** Fetches all pages of one request from a source that has made an offer, and merges each before it asks for the next. */
 final class PagedPull {
@@ -24,6 +25,8 @@ final class PagedPull {
     private long records;
     private int failures;
     private int refusals;
+    /** The rest after the current page. */
+    private LongSupplier restMillis;
 
     /**
      * Prepares the pull.
@@ -50,7 +53,7 @@ final class PagedPull {
     }
 
     private void next() {
-
+        restMillis = ports.pace().beginPage();
         scope.guard(ports.source().next(source, request, cursor)).onComplete(this::merge, this::failed);
     }
 
@@ -78,13 +81,18 @@ final class PagedPull {
             end.fail(new IllegalStateException("Expected " + page.total() + " records, but received " + records));
             return;
         }
-        scope.guard(whenMerged.apply(page)).onSuccess(allowed -> {
+        long rest = restMillis.getAsLong();
+        scope.guard(whenMerged.apply(page)).compose(allowed -> rest(rest)).onSuccess(rested -> {
             if (cursor != null) {
                 next();
             } else {
                 end.complete(page.unreadable());
             }
         });
+    }
+
+    private Future<Void> rest(long millis) {
+        return millis == 0 ? Future.succeededFuture() : Future.future(rested -> scope.after(millis, rested::complete));
     }
 
     private void failed(Throwable failure) {

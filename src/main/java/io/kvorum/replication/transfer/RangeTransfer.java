@@ -15,6 +15,7 @@ import io.kvorum.replication.TopologyListener;
 import io.kvorum.replication.TopologyStore;
 import io.kvorum.replication.digest.Differences;
 import io.kvorum.replication.task.TaskKind;
+import io.kvorum.replication.walk.CopyPace;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Placement;
 import io.kvorum.ring.Ring;
@@ -86,7 +87,8 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
             Backoff backoff,
             TransferListener listener,
             Function<Member, Differences.Ports> digests,
-            CopyPositionsFile positions) {
+            CopyPositionsFile positions,
+            CopyPace pace) {
         Ports reportingFailures(Consumer<Throwable> whenFailed) {
             return new Ports(
                     store,
@@ -105,7 +107,8 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
                     backoff,
                     listener,
                     digests,
-                    positions);
+                    positions,
+                    pace);
         }
 
         Ports withMerge(Function<List<Record>, Future<Void>> other) {
@@ -119,7 +122,8 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
                     backoff,
                     listener,
                     digests,
-                    positions);
+                    positions,
+                    pace);
         }
     }
 

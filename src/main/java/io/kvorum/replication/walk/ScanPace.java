@@ -116,8 +116,10 @@ public final class ScanPace {
     }
 
     long restMillis(long workedMillis) {
-        return isBehind
-                ? SHORTEST_REST_MILLIS
-                : Math.min(LONGEST_REST_MILLIS, Math.max(SHORTEST_REST_MILLIS, RESTS * workedMillis));
+        return isBehind ? SHORTEST_REST_MILLIS : usualRestMillis(workedMillis);
+    }
+
+    static long usualRestMillis(long workedMillis) {
+        return Math.min(LONGEST_REST_MILLIS, Math.max(SHORTEST_REST_MILLIS, RESTS * workedMillis));
     }
 }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /**
  * What one view knows of one member. Notices report only changes, so whenever some may have been missed, the member's
@@ -208,17 +209,18 @@ final class Subscription {
                 after,
                 context.clock().wallMillis(),
                 view.load().detail(node, after));
+        LongSupplier restMillis = context.pace().beginPage();
         feed.list(request)
                 .onComplete(
                         reply -> {
                             if (ofSweep == sweep) {
-                                listed(after, reply);
+                                listed(after, reply, restMillis);
                             }
                         },
                         failure -> context.scheduler().after(RETRY_MILLIS, () -> page(ofSweep, after)));
     }
 
-    private void listed(String after, Reply reply) {
+    private void listed(String after, Reply reply, LongSupplier restMillis) {
         if (reply.journal() != journal) {
             // Before the reset, which the running barrier would take for an outage of the member.
             view.journalReplaced(node);
@@ -242,7 +244,9 @@ final class Subscription {
         // that noted them would stall the event loop.
         int ofSweep = sweep;
         Runnable next = () -> page(ofSweep, page.upTo());
-        context.reads().afterQueued(view, () -> context.scheduler().after(PAUSE_MILLIS, next));
+        // Only the first load yields to clients. A later sweep holds up followers that are already being served.
+        long pause = view.barriers().hasSucceeded() ? PAUSE_MILLIS : Math.max(PAUSE_MILLIS, restMillis.getAsLong());
+        context.reads().afterQueued(view, () -> context.scheduler().after(pause, next));
     }
 
     /** Walks the page and the view's keys of its range side by side. Both are sorted, so no key needs a lookup. */

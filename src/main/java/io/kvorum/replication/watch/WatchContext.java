@@ -2,6 +2,7 @@ package io.kvorum.replication.watch;
 
 import io.kvorum.port.Scheduler;
 import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.walk.CopyPace;
 
 /** The settings and services that all views of one node share. */
 record WatchContext(
@@ -10,4 +11,5 @@ record WatchContext(
         WatchClock clock,
         Scheduler scheduler,
         ReadScheduler reads,
-        WatchMemory memory) {}
+        WatchMemory memory,
+        CopyPace pace) {}

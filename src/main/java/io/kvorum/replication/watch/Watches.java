@@ -7,6 +7,7 @@ import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Subsystem;
 import io.kvorum.replication.TopologyListener;
+import io.kvorum.replication.walk.CopyPace;
 import io.kvorum.replication.watch.JournalMessages.Notice;
 import io.kvorum.replication.watch.JournalMessages.Polled;
 import io.kvorum.request.WatchEvent;
@@ -68,14 +69,16 @@ public final class Watches implements Subsystem, TopologyListener {
      *
      * @param maxBytes the heap limit for all views together
      */
-    public Watches(ReplicationSettings settings, ReplicationPorts ports, WatchPorts cluster, long maxBytes) {
+    public Watches(
+            ReplicationSettings settings, ReplicationPorts ports, WatchPorts cluster, CopyPace pace, long maxBytes) {
         context = new WatchContext(
                 settings,
                 cluster,
                 new WatchClock(ports.clock()),
                 ports.scheduler(),
                 new ReadScheduler(ports.scheduler()),
-                new WatchMemory(maxBytes, this::shedSoon));
+                new WatchMemory(maxBytes, this::shedSoon),
+                pace);
         feeds = new JournalFeeds(context, new Dispatcher());
     }
 

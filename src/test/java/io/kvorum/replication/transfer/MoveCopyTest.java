@@ -15,6 +15,7 @@ import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Scope;
+import io.kvorum.replication.walk.CopyPace;
 import io.kvorum.testing.RecordedTasks;
 import io.kvorum.testing.Rings;
 import io.kvorum.testing.Versions;
@@ -54,7 +55,8 @@ class MoveCopyTest {
                 new Backoff(100, 5_000, () -> 0),
                 new TransferEvents(new ArrayList<>()),
                 null,
-                new CopyPositionsFile(CopyPositions.NONE, positions -> Future.succeededFuture(), time.scheduler()));
+                new CopyPositionsFile(CopyPositions.NONE, positions -> Future.succeededFuture(), time.scheduler()),
+                new CopyPace(time.clock(), () -> 0));
         ReplicationSettings settings = new ReplicationSettings("d", null, null, 1_000, 10, null, null);
         copy = new MoveCopy(
                 new BackgroundContext(settings, null, tasks, new Scope(time.scheduler())),

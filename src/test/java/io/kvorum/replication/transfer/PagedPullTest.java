@@ -7,6 +7,7 @@ import io.kvorum.cluster.Member;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.replication.Scope;
+import io.kvorum.replication.walk.CopyPace;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.RingMembers;
 import io.kvorum.testing.Versions;
@@ -14,6 +15,8 @@ import io.kvorum.testing.VirtualTime;
 import io.vertx.core.Future;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PagedPullTest {
     private static final TransferPage PAGE =
@@ -25,6 +28,7 @@ class PagedPullTest {
     private Future<TransferPage> answer = Future.succeededFuture(PAGE);
     private Future<Void> merge = Future.succeededFuture();
     private int requests;
+    private long clientRequests;
 
     private Future<KeyRanges> pull() {
         TransferSource source = (member, request, cursor) -> {
@@ -41,7 +45,8 @@ class PagedPullTest {
                 new Backoff(100, 5_000, () -> 0),
                 null,
                 null,
-                null);
+                null,
+                new CopyPace(time.clock(), () -> clientRequests));
         TransferRequest request = new TransferRequest("node2", RingMembers.NONE, RingMembers.NONE, 0);
         return new PagedPull(
                         new Scope(time.scheduler()),
@@ -50,6 +55,21 @@ class PagedPullTest {
                         ports,
                         page -> Future.succeededFuture())
                 .run();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 100, 0", "1, 100, 200", "1000000, 30000, 1000"})
+    void pull_rests_after_a_page_only_if_clients_were_served_and_never_for_long(
+            long served, long pageMillis, long restMillis) {
+        merge = Future.future(merged -> time.scheduler().after(pageMillis, merged::complete));
+        Future<KeyRanges> pulled = pull();
+        clientRequests += served;
+
+        time.advance(pageMillis + restMillis - 1);
+        assertThat(pulled.isComplete()).isFalse();
+        time.advance(1);
+
+        assertThat(pulled.succeeded()).isTrue();
     }
 
     @Test

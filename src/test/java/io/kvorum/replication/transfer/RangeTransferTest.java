@@ -16,6 +16,7 @@ import io.kvorum.replication.Scope;
 import io.kvorum.replication.digest.Differences;
 import io.kvorum.replication.task.TaskKind;
 import io.kvorum.replication.transfer.TransferPage.State;
+import io.kvorum.replication.walk.CopyPace;
 import io.kvorum.ring.Placement;
 import io.kvorum.ring.Ring;
 import io.kvorum.testing.Keys;
@@ -102,7 +103,8 @@ class RangeTransferTest {
                         new TransferEvents(events),
                         source -> stillComputing,
                         new CopyPositionsFile(
-                                CopyPositions.NONE, positions -> Future.succeededFuture(), time.scheduler())));
+                                CopyPositions.NONE, positions -> Future.succeededFuture(), time.scheduler()),
+                        new CopyPace(time.clock(), () -> 0)));
     }
 
     private static Ring ring(Topology topology) {

@@ -71,7 +71,7 @@ public record MoveClient(MoveScript script) {
     }
 
     /** Starts a write, or a delete if the value is null. */
-    Future<WriteAnswer> write(int at, String key, String value, RequestOptions options) {
+    public Future<WriteAnswer> write(int at, String key, String value, RequestOptions options) {
         WriteRequest request =
                 Requests.write(key, value == null ? null : Value.text(value), options, deadline(), false);
         return send(at, new CoordinatorMessages.Write(request));

@@ -13,6 +13,7 @@ import io.kvorum.sim.cluster.Tuning;
 import io.kvorum.sim.moves.MoveScript;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -110,6 +111,38 @@ class TransferSchedulesTest {
 
         assertAllArrive(members);
         assertThat(transferred()).isEqualTo(keyCountOn(members.length));
+    }
+
+    /** Delays each page by 100 ms, and returns the records that arrive in 30 steps of 40 ms. Then lets the copy finish. */
+    private long copiedOverSlowLink(String operation, boolean hasClient) {
+        bootstrap(3, DISK);
+        int[] members = begin(operation);
+        script.await("the first page", () -> transferred() > 0);
+        script.cluster().network().setInterceptor((from, call, send) -> {
+            boolean isPage = call.path().equals("/internal/transfer");
+            if (isPage) {
+                script.cluster().time().schedule(TimeUnit.MILLISECONDS.toNanos(100), send);
+            }
+            return isPage;
+        });
+        long before = transferred();
+        for (int step = 0; step < 30; step++) {
+            if (hasClient) {
+                script.client().write(1, KEYS.get(step), "v", RequestOptions.NONE);
+            }
+            script.advance(40);
+        }
+        long copied = transferred() - before;
+        assertAllArrive(members);
+        return copied;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rebuild", "move"})
+    void copy_yields_to_writes_that_another_node_coordinates_and_still_advances(String operation) {
+        long idle = copiedOverSlowLink(operation, false);
+
+        assertThat(copiedOverSlowLink(operation, true)).isBetween(idle / 6, 2 * idle / 3);
     }
 
     @Test

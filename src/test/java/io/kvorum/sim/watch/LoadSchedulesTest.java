@@ -51,6 +51,25 @@ class LoadSchedulesTest {
         return follower;
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void first_load_rests_after_a_slow_page_only_if_a_client_was_served_meanwhile(boolean hasClient) {
+        WatchScript script = paging(3, 0);
+        fill(script);
+        script.hold(calls("sweep"));
+        SimFollower follower = connect(script);
+        script.advance(100);
+        if (hasClient) {
+            script.write(1, "other", PUT);
+        }
+        script.release();
+        script.advance(100);
+
+        assertThat(follower.drainEvents().contains("synced")).isEqualTo(!hasClient);
+        script.advance(300);
+        assertThat(follower.syncedNanos()).isPositive();
+    }
+
     /** A key that node 1 does or does not replicate, and that node 3 does. */
     private static String keyOfNode3(WatchScript script, boolean isAtNode1) {
         return IntStream.range(0, 100)
