@@ -13,6 +13,7 @@ import io.kvorum.sim.cluster.Tuning;
 import io.kvorum.sim.moves.MoveScript;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -86,7 +87,7 @@ class TransferSchedulesTest {
         switch (operation) {
             case "rebuild" -> loseDisk(3);
             case "move" -> script.requestMoveTo(1, 2, 3, 4);
-            case "leave" -> script.requestOrFail(1, new CoordinatorMessages.Leave("node4", false));
+            case "leave" -> script.requestOrFail(1, new CoordinatorMessages.Leave("node4", true));
             default -> joinImmediately();
         }
         script.drop(REPAIRS);
@@ -112,6 +113,38 @@ class TransferSchedulesTest {
         assertThat(transferred()).isEqualTo(keyCountOn(members.length));
     }
 
+    /** Delays each page by 100 ms, and returns the records that arrive in 30 steps of 40 ms. Then lets the copy finish. */
+    private long copiedOverSlowLink(String operation, boolean hasClient) {
+        bootstrap(3, DISK);
+        int[] members = begin(operation);
+        script.await("the first page", () -> transferred() > 0);
+        script.cluster().network().setInterceptor((from, call, send) -> {
+            boolean isPage = call.path().equals("/internal/transfer");
+            if (isPage) {
+                script.cluster().time().schedule(TimeUnit.MILLISECONDS.toNanos(100), send);
+            }
+            return isPage;
+        });
+        long before = transferred();
+        for (int step = 0; step < 30; step++) {
+            if (hasClient) {
+                script.client().write(1, KEYS.get(step), "v", RequestOptions.NONE);
+            }
+            script.advance(40);
+        }
+        long copied = transferred() - before;
+        assertAllArrive(members);
+        return copied;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rebuild", "move"})
+    void copy_yields_to_writes_that_another_node_coordinates_and_still_advances(String operation) {
+        long idle = copiedOverSlowLink(operation, false);
+
+        assertThat(copiedOverSlowLink(operation, true)).isBetween(idle / 6, 2 * idle / 3);
+    }
+
     @Test
     void joining_node_compares_no_records_one_by_one() {
         bootstrap(3, DISK);
@@ -135,7 +168,7 @@ class TransferSchedulesTest {
         bootstrap(4, DISK);
         long ofLeaver = keyCountOn(4);
 
-        script.requestOrFail(1, new CoordinatorMessages.Leave("node4", false));
+        script.requestOrFail(1, new CoordinatorMessages.Leave("node4", true));
 
         assertAllArrive(1, 2, 3);
         assertThat(transferred()).isEqualTo(ofLeaver);
@@ -157,7 +190,7 @@ class TransferSchedulesTest {
         long copied = KEYS.size() - keyCountOn(3) + 16;
         script.drop(REPAIRS + "|[12]>. transfer");
         script.hold("3>4 transfer");
-        script.requestOrFail(1, new CoordinatorMessages.Leave("node4", false));
+        script.requestOrFail(1, new CoordinatorMessages.Leave("node4", true));
         script.await("the comparison with a member", () -> transferred() > copied);
         script.release();
         // The offer takes effect only after a disk write, which the comparison must outlast.
