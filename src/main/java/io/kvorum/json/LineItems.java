@@ -39,7 +39,10 @@ public final class LineItems {
             int needed = left + piece.length;
             // Double the capacity, or a long line that arrives in many pieces would be copied for each piece.
             byte[] both = needed <= gathered.length ? gathered : new byte[2 * needed];
-            System.arraycopy(gathered, from, both, 0, left);
+            // Even a copy onto itself takes time.
+            if (both != gathered || from > 0) {
+                System.arraycopy(gathered, from, both, 0, left);
+            }
             System.arraycopy(piece, 0, both, left, piece.length);
             gathered = both;
         }

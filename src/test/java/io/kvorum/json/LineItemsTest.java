@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class LineItemsTest {
     private static final int LONGEST = 20;
@@ -21,6 +22,19 @@ class LineItemsTest {
             String text = text(random);
             assertThat(taken(text, random)).as(text).isEqualTo(expected(text));
         });
+    }
+
+    /** Copying the gathered bytes for each piece would move 32 TB. */
+    @Test
+    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void a_long_line_is_not_copied_for_each_piece() {
+        int length = 8_000_000;
+        LineItems lines = new LineItems(length);
+        for (int i = 0; i < length; i++) {
+            lines.add(new byte[] {'x'});
+        }
+        lines.end();
+        assertThat(lines.next()).hasSize(length);
     }
 
     private static String text(Random random) {
