@@ -85,6 +85,7 @@ def test_an_entry_lasts_as_its_timeout_says(cache: Any) -> None:
     assert cache.touch("a", 0) and cache.add("a", 1, None) and minutes_left(cache) == [None]
     cache.set("a", 1, 0)
     assert cache.add("b", 1, -1) and minutes_left(cache) == []
+    assert cache.add("c", 1, 0.0001) and cache.set_many({"d": 1}, 0.0001) == []
 
 
 def test_incr_is_atomic_and_creates_no_key(cache: Any) -> None:
@@ -108,7 +109,10 @@ def test_clear_leaves_other_prefixes_alone() -> None:
     assert [len(each.get_many("abc")) for each in (plain, shop, admin)] == [0, 0, 3]
 
 
-@pytest.mark.parametrize(("prefix", "size", "code"), [("small:", 100_000, "quota_exceeded"), ("large:", 2 << 20, "too_large")])
+@pytest.mark.parametrize(
+    ("prefix", "size", "code"),
+    [("small:", 100_000, "quota_exceeded"), ("large:", 2 << 20, "too_large"), ("larger-than-a-batch:", 10 << 20, "too_large")],
+)
 def test_a_value_without_room_evicts_the_old_one(caplog: pytest.LogCaptureFixture, prefix: str, size: int, code: str) -> None:
     cache, large = cache_of(OPTIONS={"prefix": prefix}), os.urandom(size)
     cache.set_many({"a": "old", "b": "old"})

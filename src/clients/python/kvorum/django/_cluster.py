@@ -11,7 +11,8 @@ from django.core.exceptions import ImproperlyConfigured
 from .._blocking import Kvorum
 from .._errors import Json
 
-# Nodes refuse a TTL of over 100 years.
+# Nodes refuse a TTL of under a millisecond, or of over 100 years.
+_MIN_TTL = 0.001
 _MAX_TTL = 36_500 * 86_400
 _PAST = datetime.fromtimestamp(0, timezone.utc)
 
@@ -50,4 +51,4 @@ def expiry(seconds: float | None) -> Json:
     """The options of a write whose value lasts so long, or for ever."""
     if seconds is None:
         return {}
-    return {"ttl": min(seconds, _MAX_TTL)} if seconds > 0 else {"expires": _PAST}
+    return {"ttl": min(max(seconds, _MIN_TTL), _MAX_TTL)} if seconds > 0 else {"expires": _PAST}
