@@ -166,8 +166,11 @@ function merge({ seen, own, assigned, stored }) {
   const differing = Object.keys({ ...seen, ...own }).filter(
     (name) => name !== "cookie" && !isEqual(seen[name], own[name])
   );
-  const reassigned = assigned.filter((name) => stored[name] != null);
-  const changes = [...differing, ...reassigned].map((name) => [name, own[name]]);
+  const replaced = differing.filter(
+    (name) => assigned.includes(name) || !isObject(seen[name]) || !isObject(own[name])
+  );
+  const present = [...differing, ...assigned].filter((name) => stored[name] != null);
+  const changes = [...replaced, ...present].map((name) => [name, own[name]]);
   const cookie = mergeCookie(seen.cookie, own.cookie, stored.cookie);
   return {
     session: { ...stored, ...Object.fromEntries(changes), cookie },
@@ -187,6 +190,9 @@ function hasSameSettings(one, other) {
 }
 function isEqual(one, other) {
   return JSON.stringify(one) === JSON.stringify(other);
+}
+function isObject(value) {
+  return Object(value) === value;
 }
 
 // src/express/key.js
@@ -512,9 +518,10 @@ function belongsToRequest(session) {
   return typeof Reflect.get(session, "save") === "function";
 }
 function holdResponse(session, write) {
-  const response = Reflect.get(session, "req")?.res;
-  response?.cork?.();
-  return write.finally(() => response?.uncork?.());
+  const request = Reflect.get(session, "req");
+  const socket = request?.httpVersionMajor === 1 ? request.res?.socket : void 0;
+  socket?.cork?.();
+  return write.finally(() => socket?.uncork?.());
 }
 function snapshot(value) {
   return value && JSON.parse(JSON.stringify(value));

@@ -201,14 +201,16 @@ function belongsToRequest(session) {
 
 /**
  * express-session withholds only a response's last byte, but a browser follows a redirect as soon as
- * it has the headers.
+ * it has the headers. Node 22's res.cork() would reorder or stall the body, so this corks the socket.
  * @param {SessionData} session
  * @param {Promise<void>} write
  */
 function holdResponse(session, write) {
-  const response = Reflect.get(session, 'req')?.res;
-  response?.cork?.();
-  return write.finally(() => response?.uncork?.());
+  const request = Reflect.get(session, 'req');
+  // HTTP/2 shares its socket among responses. A finished response forgets its socket.
+  const socket = request?.httpVersionMajor === 1 ? request.res?.socket : undefined;
+  socket?.cork?.();
+  return write.finally(() => socket?.uncork?.());
 }
 
 /**

@@ -16,9 +16,12 @@ export function merge({ seen, own, assigned, stored }) {
   const differing = Object.keys({ ...seen, ...own }).filter(
     (name) => name !== 'cookie' && !isEqual(seen[name], own[name]),
   );
-  // Another request's removal may be a logout, which only a new value replaces.
-  const reassigned = assigned.filter((name) => stored[name] != null);
-  const changes = [...differing, ...reassigned].map((name) => [name, own[name]]);
+  // Another request's removal may be a logout, which a change in place must not undo.
+  const replaced = differing.filter(
+    (name) => assigned.includes(name) || !isObject(seen[name]) || !isObject(own[name]),
+  );
+  const present = [...differing, ...assigned].filter((name) => stored[name] != null);
+  const changes = [...replaced, ...present].map((name) => [name, own[name]]);
   const cookie = mergeCookie(seen.cookie, own.cookie, stored.cookie);
   return {
     session: { ...stored, ...Object.fromEntries(changes), cookie },
@@ -57,4 +60,9 @@ function hasSameSettings(one, other) {
  */
 function isEqual(one, other) {
   return JSON.stringify(one) === JSON.stringify(other);
+}
+
+/** @param {unknown} value */
+function isObject(value) {
+  return Object(value) === value;
 }

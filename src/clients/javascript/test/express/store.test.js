@@ -2,17 +2,18 @@
 // A request overlaps with those that its own handler makes, so no timing is involved.
 
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
+import { Readable } from 'node:stream';
 import { test } from 'node:test';
 import { inspect } from 'node:util';
 import express from 'express';
 import session from 'express-session';
 import { KvorumError, RejectedError } from 'kvorum';
 import { KvorumStore } from 'kvorum/express';
-import { all, connect, mock, newKey, problem, setting } from '../support.js';
+import { all, connect, LONG, mock, newKey, problem, setting } from '../support.js';
 
 /** @import { TestContext } from 'node:test' */
 /** @typedef {(req: any, res: any) => unknown} Handler */
@@ -30,6 +31,15 @@ const dataOf = (session) => Object.fromEntries(Object.entries(session ?? {}).fil
 /** @param {object} data @returns {Handler} */
 const put = (data) => (req) => Object.assign(req.session, data);
 
+/** @param {TestContext} t @param {import('express').Express} app */
+async function listen(t, app) {
+  const server = app.listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  t.after(() => server.close().closeAllConnections());
+  const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());
+  return `http://127.0.0.1:${port}`;
+}
+
 /**
  * Returns a function that has the application run a handler. Its result has the session's data, and the browser's next cookie.
  * @param {TestContext} t @param {import('express').Express} app
@@ -41,12 +51,9 @@ async function serve(t, app) {
     await handlers[Number(req.params.handler)](req, res);
     res.json(dataOf(req.session));
   });
-  const server = app.listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  t.after(() => server.close().closeAllConnections());
-  const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());
+  const url = await listen(t, app);
   return async (cookie = '', /** @type {Handler} */ handler = () => {}) => {
-    const response = await fetch(`http://127.0.0.1:${port}/${handlers.push(handler) - 1}`, { headers: { cookie } });
+    const response = await fetch(`${url}/${handlers.push(handler) - 1}`, { headers: { cookie } });
     const body = await response.text();
     if (!response.ok) throw new Error(`${response.status}: ${body}`);
     return { data: JSON.parse(body), cookie: response.headers.getSetCookie()[0]?.split(';')[0] ?? cookie };
@@ -245,6 +252,41 @@ test("a read waits for the server's own save, as after a redirect", async (t) =>
   const saved = store.set('new', /** @type {any} */ ({ user: 'alan' }));
   assert.deepEqual(await store.get('new'), { user: 'alan' });
   await saved;
+});
+
+const LARGE = randomBytes(150_000).toString('hex');
+
+/** @type {Record<string, [string, Handler]>} */
+const RESPONSES = {
+  'a large body': [LARGE, (_, res) => res.send(LARGE)],
+  'save() and send()': ['hello', (req, res) => (req.session.save(), res.send('hello'))],
+  'save(), write() and end()': ['hello', (req, res) => (req.session.save(), res.write('hel'), res.end('lo'))],
+  'save() and pipe()': [LARGE + LARGE, (req, res) => (req.session.save(), Readable.from([LARGE, LARGE]).pipe(res))],
+  'send() and save()': ['hello', (req, res) => (delete req.session.user, res.send('hello'), req.session.save())],
+};
+
+for (const [name, [body, handler]] of Object.entries(RESPONSES)) {
+  for (const encoding of ['identity', 'gzip']) {
+    test(`the response of ${name} arrives whole as ${encoding}, and leaves its socket uncorked`, { timeout: LONG }, async (t) => {
+      const store = new KvorumStore(connect(t), { prefix: newKey() });
+      const app = express().use(createRequire(import.meta.url)('compression')({ threshold: 0 }));
+      app.use(session({ store, secret: 'secret', resave: false, saveUninitialized: false }));
+      /** @type {any} */
+      let request;
+      const url = await listen(t, app.use((req, res) => (put({ user: 'ada' })((request = req), res), handler(req, res.type('text')))));
+      assert.equal(await (await fetch(url, { headers: { 'accept-encoding': encoding } })).text(), body);
+      await store.get(request.sessionID);
+      assert.equal(request.socket.writableCorked, 0);
+    });
+  }
+}
+
+test('a save leaves the socket of HTTP/2 alone, which other responses share', async (t) => {
+  const store = new KvorumStore(connect(t), { prefix: newKey() });
+  const socket = { cork: assert.fail };
+  const request = { sessionID: 'id', sessionStore: store, httpVersionMajor: 2, res: { socket } };
+  await call(store.createSession(/** @type {any} */ (request), /** @type {any} */ ({ user: 'ada', cookie: {} })), 'save');
+  assert.deepEqual(dataOf(await store.get('id')), { user: 'ada' });
 });
 
 test('a request takes one read, and one write only if it changes the session', async (t) => {

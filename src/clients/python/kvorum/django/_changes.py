@@ -21,26 +21,24 @@ class Changes:
         removed = self.seen.keys() - self.own.keys()
         merged = {name: value for name, value in stored.items() if name not in removed}
         for name, value in self.own.items():
-            # Another request's removal may be a logout, which only a new value replaces.
-            if self._is_new(name) or (name in self.assigned and stored.get(name) is not None):
+            is_new, is_assigned = not self._was_seen(name, self.own), name in self.assigned
+            is_replaced = is_new and (is_assigned or self.seen.get(name) is None)
+            # Another request's removal may be a logout, which a change in place must not undo.
+            if is_replaced or ((is_new or is_assigned) and stored.get(name) is not None):
                 merged[name] = value
         return merged
 
     def apply_beside(self, successor: Json) -> Json:
         """For a session whose key is gone. No value comes from the session that has replaced it."""
-        gone = {
-            name
-            for name, value in self.seen.items()
-            if name not in successor or (successor[name] is None and value is not None)
-        }
-        merged = self.apply_to({name: self.seen[name] for name in self.seen if name not in gone})
-        # A change in place, such as a refreshed token inside the user, must not undo a logout.
-        return {name: merged[name] for name in merged if name not in gone - self.assigned}
+        # A value that differs there may be a logout, or another user's login.
+        kept = {name: self.seen[name] for name in successor if self._was_seen(name, successor)}
+        return self.apply_to(kept)
 
     def would_alter(self, stored: Json) -> bool:
         return self.dumps(self.apply_to(stored)) != self.dumps(stored)
 
-    def _is_new(self, name: str) -> bool:
+    def _was_seen(self, name: str, session: Json) -> bool:
+        """Whether the request has seen the value that the item has in this session."""
         if name not in self.seen:
-            return True
-        return self.dumps({name: self.own[name]}) != self.dumps({name: self.seen[name]})
+            return False
+        return self.dumps({name: session[name]}) == self.dumps({name: self.seen[name]})
