@@ -6,6 +6,7 @@ import fnmatch
 import http.client
 import os
 import shlex
+import shutil
 import signal
 import subprocess
 import sys
@@ -25,6 +26,7 @@ import members
 import memory
 import network
 import operations
+import overload
 import security
 import slow_fsync
 import stall
@@ -51,19 +53,21 @@ MODES = {
     "endurance": endurance,
     "disk": disk,
     "operations": operations,
+    "overload": overload,
     "engines": engines,
     "security": security,
 }
 # Each of these takes long, or needs more than the others, so `all` leaves them out.
-BY_NAME_ONLY = ("features", "operations")
+BY_NAME_ONLY = ("features", "operations", "overload")
 SUBJECTS = list(dict.fromkeys([*ALL, *(kind.name for kind in (*stall.SUBJECTS, *ycsb.SUBJECTS))]))
 MODE_DEFAULTS = {
     "endurance": endurance.DEFAULTS,
     "features": features.DEFAULTS,
     "operations": operations.DEFAULTS,
+    "overload": overload.DEFAULTS,
     "first-minute": first_minute.DEFAULTS,
 }
-BASELINE_MODES = ("builds", "members", "first-minute", "ycsb", "features", "operations")
+BASELINE_MODES = ("builds", "members", "first-minute", "ycsb", "features", "operations", "overload")
 FEATURE_OPTIONS = ("interfaces", "sizes", "counts", "items", "nodes", "round_ms", "warmup_ms")
 QUICK = {
     "starts": 1,
@@ -97,7 +101,7 @@ def percents(text: str) -> list[int]:
 
 
 def check_rows(root, options):
-    by_mode = {"operations": list(operations.ROWS), "features": [features_rows.MAIN, *features_rows.FEATURES]}
+    by_mode = {"operations": list(operations.ROWS), "overload": list(overload.CELLS), "features": [features_rows.MAIN, *features_rows.FEATURES]}
     rows = by_mode.get(options.mode, [row.name for row in ycsb_rows.ROWS])
     unknown = [pattern for pattern in options.only if not fnmatch.filter(rows, pattern)]
     if unknown:
@@ -129,8 +133,24 @@ def check_features(root, options, flags):
         root.error(f"the main table has its own {fixed}: name the rows by --only")
     elif not features_rows.chosen(options):
         root.error(f"no row of {', '.join(options.only)} is measured through {', '.join(options.interfaces)}")
-    elif bare := [jar for jar in options.baseline or [] if not (features.checkout_of(jar) / "src/clients").is_dir()]:
-        root.error(f"features needs the clients of a baseline, but {bare[0]} is not in the target folder of a checkout")
+
+
+def check_overload(root, options, flags):
+    if options.mode != "overload":
+        if misplaced := [f"--{name.replace('_', '-')}" for name in (*overload.OPTIONS, "installed_etcd") if flags[name]]:
+            root.error(f"only overload takes {', '.join(misplaced)}, found {options.mode}")
+    elif options.cpu_percent > 99:
+        root.error(f"--cpu-percent is at most 99, found {options.cpu_percent}")
+    elif not overload.chosen(options, is_etcd=False) and not overload.chosen(options, is_etcd=True):
+        root.error("no cell is left: overload measures kvorum-3, and etcd-3 in java-* and many-*; change --subjects or --only")
+    elif options.installed_etcd and not shutil.which("etcd"):
+        root.error("there is no etcd on the PATH: install one, or leave out --installed-etcd")
+
+
+def check_baselines(root, options):
+    bare = [jar for jar in options.baseline or [] if not (features.checkout_of(jar) / "src/clients").is_dir()]
+    if bare and options.mode in ("features", "overload"):
+        root.error(f"{options.mode} needs the clients of a baseline, but {bare[0]} is not in the target folder of a checkout")
 
 
 def jar_file(text):
@@ -163,25 +183,26 @@ def parser():
         formatter_class=argparse.RawDescriptionHelpFormatter,
         epilog="modes:\n"
         + "\n".join(f"  {name:14}{module.__doc__.splitlines()[0]}" for name, module in MODES.items())
-        + f"\n  {'all':14}All of them but {' and '.join(BY_NAME_ONLY)}."
+        + f"\n  {'all':14}All of them but {', '.join(BY_NAME_ONLY)}."
         + f"\n\nsubjects: {', '.join(SUBJECTS)}\n\n"
         + textwrap.fill(f"rows of ycsb: {', '.join(row.name for row in ycsb_rows.ROWS)}", 120, break_on_hyphens=False)
         + "\n\n"
         + textwrap.fill(f"rows of features: {', '.join([features_rows.MAIN, *features_rows.FEATURES])}", 120, break_on_hyphens=False)
         + f"\n\nrows of operations: {', '.join(operations.ROWS)}\n\n"
-        "Every option may also come from the environment: --value-bytes is COMPARE_VALUE_BYTES.",
+        + textwrap.fill(f"rows of overload: {', '.join(overload.CELLS)}", 120, break_on_hyphens=False)
+        + "\n\nEvery option may also come from the environment: --value-bytes is COMPARE_VALUE_BYTES.",
     )
     add = root.add_argument
     add("mode", nargs="?", choices=[*MODES, "all"], default="compare", help="what to measure (default: compare)")
     add("--quick", action="store_true", help="a few seconds a cell: shows that all works, not how fast it is")
-    add("--subjects", type=names, metavar="A,B", help="what compare, ycsb, stall, first-minute and operations measure (default: all they can; ycsb: kvorum-3,etcd-3; operations: kvorum-disk-3)")
+    add("--subjects", type=names, metavar="A,B", help="what compare, ycsb, stall, first-minute, operations and overload measure (default: all they can; ycsb: kvorum-3,etcd-3; operations: kvorum-disk-3)")
     add("--connections", type=positives, metavar="N,N", help="of compare and turns (default: 1,64,256)")
-    add("--seconds", type=positive, metavar="N", help="of one round of a cell (default: 10; ycsb: 3), or of a run of endurance (default: 300)")
-    add("--settle", type=positive, metavar="N", help="seconds of PUT, then of GET, before what is measured, three times as many with three nodes; ycsb: the longest warm-up of a row (default: 30)")
-    add("--warmup", type=positive, metavar="N", help="seconds before the rounds of a cell (default: 3; ycsb: 1)")
+    add("--seconds", type=positive, metavar="N", help="of one round of a cell (default: 10; ycsb: 3), of a run of endurance (default: 300), or of an overload (default: 20)")
+    add("--settle", type=positive, metavar="N", help="seconds of PUT, then of GET, before what is measured, three times as many with three nodes; ycsb: the longest warm-up of a row (default: 30); overload: the whole warm-up (default: 40)")
+    add("--warmup", type=positive, metavar="N", help="seconds before the rounds of a cell (default: 3; ycsb: 1; overload: 2)")
     add("--rounds", type=positive, metavar="N", help="of a cell; the median speaks for it (default: 3; features: 5)")
     add("--starts", type=positive, metavar="N", help="of turns, builds and security: no JVM compiles as the one before (default: 1)")
-    add("--keys", type=positive, metavar="N", help="how many there are (default: 100000; ycsb: 10000; endurance: no long-lived ones)")
+    add("--keys", type=positive, metavar="N", help="how many there are (default: 100000; ycsb: 10000; overload: 20000; endurance: no long-lived ones)")
     add("--value-bytes", type=positive, metavar="N", help="of each value (default: 100)")
     add("--growth-keys", type=positives, metavar="N,N", help="the sizes of the node in growth (default: 1000000,5000000)")
     add("--memory-mib", type=positive, metavar="N", help="the limit of a node in memory, disk, operations and engines (default: 1024), and endurance (default: 512)")
@@ -191,9 +212,9 @@ def parser():
     add("--data-mib", type=positive, metavar="N", help="of the values in disk (default: 10240) and operations (default: 1024)")
     add("--application", action="store_true", help="of operations: counts the failed calls of a light application beside them")
     add("--keep", type=Path, metavar="DIR", help="of operations: keeps the loaded data directories there, and starts later runs from them")
-    add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum or their checkouts, for builds and members (default: the same jar), and first-minute, ycsb, features and operations")
+    add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum or their checkouts, for builds and members (default: the same jar), and first-minute, ycsb, features, operations and overload")
     add("--ops", type=ops, metavar="A,B", help=f"of builds and members: any of {','.join(builds.ALL_OPS)} (default: PUT,GET)")
-    add("--only", type=lambda text: text.split(","), metavar="A,B", help="rows of ycsb, features or operations, in which * matches any text (default: all; features: main)")
+    add("--only", type=lambda text: text.split(","), metavar="A,B", help="rows of ycsb, features, operations or overload, in which * matches any text (default: all; features: main)")
     add("--interfaces", type=lambda text: names(text, features_rows.INTERFACES), metavar="A,B", help=f"of features: any of {','.join(features_rows.INTERFACES)} (default: all)")
     add("--sizes", type=positives, metavar="N,N", help="of features: bytes of a value (default: 100,100000)")
     add("--counts", type=positives, metavar="N,N", help="of features: keys under a prefix (default: 10000)")
@@ -201,6 +222,10 @@ def parser():
     add("--nodes", type=int, choices=(1, 3), help="of features (default: 1)")
     add("--round-ms", type=positive, metavar="N", help="of features: one store's turn in a row, which has at least one call (default: 150)")
     add("--warmup-ms", type=positive, metavar="N", help="of features: one store's warm-up for each row (default: 1500)")
+    add("--cpu-percent", type=positive, metavar="N", help="of overload: the share of the time in which the nodes run (default: 10)")
+    add("--capacity-seconds", type=positive, metavar="N", help="of overload: how long the capacity is measured (default: 6)")
+    add("--recovery-seconds", type=positive, metavar="N", help="of overload: the longest wait for a recovery (default: 20)")
+    add("--installed-etcd", action="store_true", help="of overload: measures the etcd on the PATH instead of building one")
     add("--round-trip-ms", type=positive, metavar="N", help="delays all packets, also those of clients, as between zones; needs root (default: plain loopback)")
     add("--fsync-ms", type=positive, metavar="N", help="adds this to every fsync, as on a cloud volume, and refuses io_uring; needs root (default: the disk as it is)")
     add("--profile", action="store_true", help="of ycsb: flight recordings of node1 and of the client for each row, in DIR/profiles of --out")
@@ -246,6 +271,7 @@ DEFAULTS = {
     "data": None,
     "keep": None,
     **dict.fromkeys(FEATURE_OPTIONS),
+    **dict.fromkeys(overload.OPTIONS),
 }
 
 
@@ -260,8 +286,8 @@ def options_of(arguments):
             environment += [f"--{name.replace('_', '-')}={text}"]
     from_environment = vars(root.parse_args(environment))
     quick, defaults = ({**QUICK, **ycsb.QUICK}, {**DEFAULTS, **ycsb.DEFAULTS}) if flags["mode"] == "ycsb" else (QUICK, DEFAULTS)
-    if flags["mode"] == "features":
-        quick = {**QUICK, **features.QUICK}
+    if flags["mode"] in ("features", "overload"):
+        quick = {**QUICK, **MODES[flags["mode"]].QUICK}
     of_mode = MODE_DEFAULTS.get(flags["mode"], {})
     layers = (flags, from_environment, quick if flags["quick"] else {}, of_mode, defaults)
     merged = {name: next((layer[name] for layer in layers if layer.get(name) is not None), None) for name in DEFAULTS}
@@ -279,8 +305,8 @@ def options_of(arguments):
         root.error(f"only ycsb takes --profile, found {options.mode}")
     if options.node_flags and options.mode not in ("ycsb", "first-minute", "all"):
         root.error(f"only ycsb and first-minute take --node-flags, found {options.mode}")
-    if flags["only"] and options.mode not in ("ycsb", "features", "operations", "all"):
-        root.error(f"only ycsb, features and operations take --only, found {options.mode}")
+    if flags["only"] and options.mode not in ("ycsb", "features", "operations", "overload", "all"):
+        root.error(f"only ycsb, features, operations and overload take --only, found {options.mode}")
     if options.round_trip_ms and (lacking := network.lacks()):
         root.error(f"--round-trip-ms needs {lacking}")
     if options.fsync_ms and (lacking := slow_fsync.lacks()):
@@ -288,6 +314,8 @@ def options_of(arguments):
     check_rows(root, options)
     check_operations(root, options)
     check_features(root, options, flags)
+    check_overload(root, options, flags)
+    check_baselines(root, options)
     if options.mode == "turns" and not {kind.name for kind in turns.PAIR} <= set(options.subjects):
         root.error("turns measures kvorum-1 beside redis: name both among the --subjects, or compare with etcd by ycsb")
     kinds = {"compare": ALL.values(), "stall": stall.SUBJECTS, "ycsb": ycsb.SUBJECTS, "first-minute": ycsb.SUBJECTS}.get(options.mode, ())
@@ -303,6 +331,9 @@ def needs(options):
     """What the shell script has to build besides Kvorum."""
     if options.mode == "features":
         return ["features", *(["etcd", "etcdctl"] if any(row.is_beside_etcd() for row in features_rows.chosen(options)) else [])]
+    if options.mode == "overload":
+        # The libraries of ycsb have etcd's client.
+        return ["ycsb", *([] if options.installed_etcd else ["etcd"])] if overload.chosen(options, is_etcd=True) else []
     chosen = any(name.startswith("etcd") for name in options.subjects)
     asked = chosen and options.mode in ("compare", "ycsb", "first-minute", "stall")
     etcd = ["etcd"] if asked or options.mode == "all" else []
