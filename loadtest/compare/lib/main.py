@@ -332,8 +332,7 @@ def needs(options):
     if options.mode == "features":
         return ["features", *(["etcd", "etcdctl"] if any(row.is_beside_etcd() for row in features_rows.chosen(options)) else [])]
     if options.mode == "overload":
-        # The libraries of ycsb have etcd's client.
-        return ["ycsb", *([] if options.installed_etcd else ["etcd"])] if overload.chosen(options, is_etcd=True) else []
+        return overload.needs(options)
     chosen = any(name.startswith("etcd") for name in options.subjects)
     asked = chosen and options.mode in ("compare", "ycsb", "first-minute", "stall")
     etcd = ["etcd"] if asked or options.mode == "all" else []

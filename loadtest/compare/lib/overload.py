@@ -36,7 +36,8 @@ MEMBERSHIP = "join-leave"
 CELLS = {MEMBERSHIP: (JAVA, "add"), **{f"{source.name}-{op}": (source, op) for source in SOURCES for op in source.ops}}
 OPTIONS = ("cpu_percent", "capacity_seconds", "recovery_seconds")
 DEFAULTS = {"seconds": 20, "settle": 40, "warmup": 2, "keys": 20_000, "cpu_percent": 10, "capacity_seconds": 6, "recovery_seconds": 20}
-QUICK = {"keys": 200, "capacity_seconds": 1, "recovery_seconds": 2}
+# Cold nodes with a small share would finish no call in such short phases.
+QUICK = {"keys": 200, "settle": 20, "cpu_percent": 80, "capacity_seconds": 2, "recovery_seconds": 2}
 # As multiples of the capacity.
 OVERLOAD, CALM, BESIDE_CHANGE = 4, 0.3, 0.5
 # A little more than the clients' timeout.
@@ -55,6 +56,13 @@ def chosen(options: Any, is_etcd: bool) -> list[str]:
     if (Etcd3 if is_etcd else Kvorum3).name not in options.subjects:
         return []
     return [name for name in names if not is_etcd or (name != MEMBERSHIP and CELLS[name][0].is_beside_etcd)]
+
+
+def needs(options: Any) -> list[str]:
+    """The libraries of features have what the Python client needs, and those of ycsb have etcd's client."""
+    python = ["features"] if any(CELLS[name][0].language == "python" for name in chosen(options, is_etcd=False)) else []
+    etcd = ["ycsb"] if options.installed_etcd else ["ycsb", "etcd"]
+    return python + (etcd if chosen(options, is_etcd=True) else [])
 
 
 def run(context: Any) -> None:

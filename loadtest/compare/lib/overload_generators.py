@@ -12,7 +12,6 @@ With the op `hold`, a generator takes five locks instead, and answers whether it
 import contextlib
 import dataclasses
 import json
-import sys
 import uuid
 from collections.abc import Iterator
 from pathlib import Path
@@ -64,7 +63,7 @@ def program(store: Any, source: Source, workshop: Workshop, arguments: list[Any]
         return java("KvorumLoad", workshop.class_path(store.source), workshop) + arguments
     clients = store.source.checkout / "src/clients"
     if source.language == "python":
-        return ["env", f"PYTHONPATH={clients / 'python'}", sys.executable, SOURCES / "generator.py", *arguments]
+        return ["env", f"PYTHONPATH={clients / 'python'}", workshop.libraries / "python/bin/python", SOURCES / "generator.py", *arguments]
     return ["node", SOURCES / "generator.mjs", *arguments, *([] if source.is_plain else [clients / "javascript/src/node.js"])]
 
 
