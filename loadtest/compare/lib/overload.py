@@ -43,6 +43,8 @@ OVERLOAD, CALM, BESIDE_CHANGE = 4, 0.3, 0.5
 # A little more than the clients' timeout.
 DRAIN_SECONDS = 6
 CHANGE_SECONDS = 240
+START_SECONDS = 15
+FIRST_CALLS_EACH = 10
 REST_SECONDS = 10
 IDLE_CORES = 0.15
 NEWCOMER = 3
@@ -143,8 +145,9 @@ class Trial:
     def throttled_load(self, source: Source, op: str) -> Iterator[Load]:
         with generating(self.store, source, op, self.workshop) as generator:
             load = Load(generator)
-            # The clients connect while the nodes still have their full speed.
-            load.phase(1, callers=source.callers)
+            # The first calls of a new process are slow, and would lower the capacity. They are made at the nodes' full speed.
+            first_calls = FIRST_CALLS_EACH * source.callers
+            load.phase(START_SECONDS, callers=source.callers, until=lambda done: figures.total(load.steps, done, "completed") > first_calls)
             with throttled(self.store.servers, self.options.cpu_percent):
                 load.phase(self.options.warmup, callers=source.callers)
                 yield load
@@ -160,7 +163,7 @@ class Trial:
             with self.throttled_load(source, op) as load:
                 cell = self.capacity(load, source)
                 if cell["invalid"]:
-                    return cell
+                    return {**cell, "steps": load.steps}
                 window = Window(self.store.servers)
                 overload = load.phase(self.options.seconds, OVERLOAD * cell["capacity"])
                 cores = window.close()["cpu"]
