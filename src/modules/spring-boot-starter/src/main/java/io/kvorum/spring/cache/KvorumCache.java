@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.springframework.cache.Cache;
 import org.springframework.cache.support.AbstractValueAdaptingCache;
 import org.springframework.cache.support.NullValue;
 import org.springframework.util.ClassUtils;
@@ -64,15 +65,13 @@ class KvorumCache extends AbstractValueAdaptingCache {
 
     @Override
     protected Object lookup(Object key) {
-        Optional<CacheKey> cacheKey = usable(key, CacheKeys::of);
-        Object stored = hitOrNull(cacheKey.flatMap(this::read));
-        cacheKey.ifPresent(stored == null ? this::onMiss : this::onHit);
-        return stored;
+        return hitOrNull(usable(key, CacheKeys::of).flatMap(this::read));
     }
 
-    void onMiss(CacheKey key) {}
-
-    void onHit(CacheKey key) {}
+    /** What the manager hands out for one use of this cache. */
+    Cache forInvocation() {
+        return this;
+    }
 
     @Override
     public CompletableFuture<ValueWrapper> retrieve(Object key) {
@@ -91,7 +90,7 @@ class KvorumCache extends AbstractValueAdaptingCache {
     }
 
     /** Empty for a key under which nothing can be stored. */
-    private static Optional<CacheKey> usable(Object key, Function<Object, CacheKey> describe) {
+    static Optional<CacheKey> usable(Object key, Function<Object, CacheKey> describe) {
         try {
             return Optional.of(describe.apply(key));
         } catch (IllegalArgumentException e) {
@@ -207,12 +206,7 @@ class KvorumCache extends AbstractValueAdaptingCache {
 
     @Override
     public void put(Object key, Object value) {
-        usableOrWarn(key).ifPresentOrElse(cacheKey -> putEncoded(cacheKey, encodeOrWarn(value)), () -> evict(key));
-    }
-
-    /** There are no bytes for a value that cannot be cached. */
-    void putEncoded(CacheKey key, Optional<byte[]> bytes) {
-        replace(key, bytes);
+        usableOrWarn(key).ifPresentOrElse(cacheKey -> replace(cacheKey, encodeOrWarn(value)), () -> evict(key));
     }
 
     /** Stores the bytes, or evicts the entry if there are none. */

@@ -89,11 +89,11 @@ public final class KvorumCacheManager implements CacheManager {
 
     @Override
     public Cache getCache(String name) {
-        Cache cache = caches.get(name);
-        return cache != null ? cache : create(name);
+        KvorumCache cache = caches.get(name);
+        return (cache != null ? cache : create(name)).forInvocation();
     }
 
-    private synchronized Cache create(String name) {
+    private synchronized KvorumCache create(String name) {
         if (!caches.containsKey(name)) {
             warnOfSimilarNames(name);
             CacheLog log = new CacheLog(name);

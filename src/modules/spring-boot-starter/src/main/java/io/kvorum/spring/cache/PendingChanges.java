@@ -82,7 +82,7 @@ final class PendingChanges {
         return Optional.ofNullable(byText.get(key.text()))
                 .filter(change -> change.key().equals(key))
                 .flatMap(Change::value)
-                .or(() -> fills.of(key).flatMap(PendingFills.Fill::value));
+                .or(() -> fills.of(key).map(PendingFills.Fill::value));
     }
 
     Collection<Change> all() {

@@ -5,15 +5,18 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The misses of one transaction in one cache, and what it has loaded for them. Confined to the thread of the transaction. */
+/** What one transaction has loaded for its misses in one cache. Confined to the thread of the transaction. */
 final class PendingFills {
-    /**
-     * @param lease empty if the cluster has granted none, so that only the transaction sees the value
-     * @param value empty until the first put after the miss
-     */
-    record Fill(CacheKey key, Optional<CacheStore.Lease> lease, Optional<byte[]> value) {
+    /** @param lease empty if the cluster has granted none, so that only the transaction sees the value */
+    record Miss(CacheKey key, Optional<CacheStore.Lease> lease) {}
+
+    record Fill(Miss miss, byte[] value) {
+        CacheKey key() {
+            return miss.key();
+        }
+
         long size() {
-            return PendingChanges.sizeOf(value);
+            return PendingChanges.sizeOf(Optional.of(value));
         }
     }
 
@@ -45,11 +48,6 @@ final class PendingFills {
     Optional<Fill> of(CacheKey key) {
         return Optional.ofNullable(byText.get(key.text()))
                 .filter(fill -> fill.key().equals(key));
-    }
-
-    /** The miss of this very key that no put has followed yet. */
-    Optional<Fill> awaitingValue(CacheKey key) {
-        return of(key).filter(fill -> fill.value().isEmpty());
     }
 
     Collection<Fill> all() {

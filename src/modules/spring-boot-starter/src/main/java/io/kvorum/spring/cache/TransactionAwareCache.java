@@ -1,10 +1,12 @@
 package io.kvorum.spring.cache;
 
 import io.kvorum.spring.cache.PendingFills.Fill;
+import io.kvorum.spring.cache.PendingFills.Miss;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.springframework.cache.Cache;
 import org.springframework.core.Ordered;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -18,8 +20,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * <p>A put evicts by writing a placeholder. If that is gone at the commit, another transaction has changed the entry, and the value
  * may be older than the database's. The commit then only evicts.
  *
- * <p>The first put after the transaction's own miss is no change, but a fill. It evicts nothing, or a busy key would never get warm. It is
- * stored after the commit, if the {@linkplain CacheStore#lease lease} of its miss still holds.
+ * <p>The put after a miss of the same {@link CacheInvocation} is no change, but a fill. It evicts nothing, or a busy key would never get
+ * warm. It is stored after the commit, if the {@linkplain CacheStore#lease lease} of its miss still holds.
  *
  * <p>Spring's own decorator only defers the changes. With it, a transaction reads the value that it has just evicted.
  */
@@ -87,13 +89,14 @@ final class TransactionAwareCache extends KvorumCache {
         if (!isInTransaction()) {
             return super.get(key, loader);
         }
-        ValueWrapper hit = get(key);
+        Cache invocation = forInvocation();
+        ValueWrapper hit = invocation.get(key);
         if (hit != null) {
             return (T) hit.get();
         }
         // The loader may see uncommitted changes, so other callers must not share its result.
         T value = (T) call(key, loader);
-        put(key, value);
+        invocation.put(key, value);
         return value;
     }
 
@@ -109,37 +112,28 @@ final class TransactionAwareCache extends KvorumCache {
     }
 
     @Override
-    void onMiss(CacheKey key) {
-        if (isInTransaction()) {
-            PendingChanges changes = changes();
-            // After two misses the first lease counts, because the value may have been loaded before the second.
-            if (!changes.affect(key) && changes.fills.of(key).isEmpty()) {
-                changes.fills.add(new Fill(key, store.lease(key), Optional.empty()));
-            }
-        }
+    Cache forInvocation() {
+        return isInTransaction() ? new CacheInvocation(this, changes()) : this;
     }
 
-    /** Nobody loads a value after a hit, so the next put is a change. */
-    @Override
-    void onHit(CacheKey key) {
-        if (awaitingValue(key).isPresent()) {
-            changes().fills.remove(key);
-        }
+    boolean isCurrent(PendingChanges transaction) {
+        return registeredChanges().filter(transaction::equals).isPresent();
     }
 
-    private Optional<Fill> awaitingValue(CacheKey key) {
-        return registeredChanges().flatMap(changes -> changes.fills.awaitingValue(key));
+    /** Empty if the transaction has changed the key, so that no put can be a fill. */
+    Optional<Miss> lease(Object key) {
+        return usable(key, CacheKeys::of)
+                .filter(missed -> !changes().affect(missed))
+                .map(missed -> new Miss(missed, store.lease(missed)));
     }
 
-    @Override
-    void putEncoded(CacheKey key, Optional<byte[]> bytes) {
-        Optional<Fill> miss = awaitingValue(key);
-        if (miss.isEmpty()) {
-            replace(key, bytes);
-        } else if (bytes.isEmpty()) {
-            changes().fills.remove(key);
+    /** The put is a fill if it is of the missed key, and the transaction has not changed that since. */
+    void putAfter(Miss miss, Object key, Object value) {
+        if (usable(key, CacheKeys::of).equals(Optional.of(miss.key()))
+                && !changes().affect(miss.key())) {
+            encodeOrWarn(value).ifPresent(bytes -> changes().fills.add(new Fill(miss, bytes)));
         } else {
-            changes().fills.add(new Fill(key, miss.get().lease(), bytes));
+            put(key, value);
         }
     }
 
@@ -166,8 +160,6 @@ final class TransactionAwareCache extends KvorumCache {
         ValueWrapper present = super.putIfAbsent(key, value);
         if (present == null) {
             defer(new PendingChanges.Change(cacheKey, encodeOrWarn(value), true));
-        } else {
-            onHit(cacheKey);
         }
         return present;
     }
@@ -243,9 +235,8 @@ final class TransactionAwareCache extends KvorumCache {
         }
 
         private void fill(Fill fill) {
-            if (fill.lease().isPresent()
-                    && fill.value().isPresent()
-                    && store.fill(fill.lease().get(), fill.value().get())) {
+            Optional<CacheStore.Lease> lease = fill.miss().lease();
+            if (lease.isPresent() && store.fill(lease.get(), fill.value())) {
                 puts.increment();
             }
         }

@@ -2,6 +2,7 @@ package io.kvorum.spring.cache;
 
 import static io.kvorum.spring.SharedNode.KV;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.api.Kvorum;
 import io.kvorum.spring.SharedNode;
@@ -12,6 +13,8 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -19,7 +22,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.cache.Cache;
+import org.springframework.cache.annotation.AnnotationCacheOperationSource;
+import org.springframework.cache.annotation.CachePut;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.interceptor.CacheInterceptor;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.TransactionDefinition;
@@ -34,7 +42,8 @@ class TransactionAwareCacheIT {
     private final DataSourceTransactionManager database =
             new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:"));
     private final String namespace = UUID.randomUUID().toString();
-    private final Cache cache = cacheOf(KV);
+    private final KvorumCacheManager manager = new KvorumCacheManager(KV, namespace, SERIALIZER);
+    private final Cache cache = manager.getCache("prices");
     private final Cache other = cacheOf(KV);
 
     private Cache cacheOf(Kvorum client) {
@@ -122,21 +131,121 @@ class TransactionAwareCacheIT {
         assertThat(other.get(3, String.class)).isEqualTo("old");
     }
 
-    /** As {@code @Cacheable} does it. */
-    private static void fill(Cache cache, Object key, Object value) {
-        assertThat(cache.get(key)).isNull();
-        cache.put(key, value);
+    /** Begins a call as {@code @Cacheable} does it. */
+    private Cache miss(Object key) {
+        Cache invocation = manager.getCache("prices");
+        assertThat(invocation.get(key)).isNull();
+        return invocation;
+    }
+
+    private void fill(Object key, Object value) {
+        miss(key).put(key, value);
+    }
+
+    public static class Prices {
+        @Cacheable(cacheNames = "prices", key = "1", unless = "#result == null")
+        public String find(Supplier<String> query) {
+            return query.get();
+        }
+
+        @Cacheable(
+                cacheNames = {"prices", "offers"},
+                key = "1")
+        public String findOffer() {
+            return "offer";
+        }
+
+        @CachePut(cacheNames = "prices", key = "1")
+        public String save(String price, Runnable update) {
+            update.run();
+            return price;
+        }
+    }
+
+    private Prices prices() {
+        CacheInterceptor interceptor = new CacheInterceptor();
+        interceptor.setCacheManager(manager);
+        interceptor.setCacheOperationSource(new AnnotationCacheOperationSource());
+        interceptor.afterPropertiesSet();
+        interceptor.afterSingletonsInstantiated();
+        ProxyFactory proxy = new ProxyFactory(new Prices());
+        proxy.addAdvice(interceptor);
+        return (Prices) proxy.getProxy();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"unless", "exception", "hit in another cache", "within the put"})
+    void cache_put_is_no_fill_for_a_miss_that_stored_nothing(String reason) {
+        Prices prices = prices();
+        manager.getCache("offers").put(1, "offer");
+        Runnable find = () -> {
+            switch (reason) {
+                case "exception" ->
+                    assertThatThrownBy(() -> prices.find(Optional.<String>empty()::orElseThrow))
+                            .isInstanceOf(NoSuchElementException.class);
+                case "hit in another cache" -> prices.findOffer();
+                default -> prices.find(() -> null);
+            }
+        };
+        Runnable findAndBeOvertaken = () -> {
+            find.run();
+            transaction(true, () -> {
+                find.run();
+                prices.save("first", () -> {});
+            });
+        };
+
+        transaction(true, () -> {
+            if (reason.equals("within the put")) {
+                prices.save("second", findAndBeOvertaken);
+            } else {
+                findAndBeOvertaken.run();
+                prices.save("second", () -> {});
+            }
+        });
+
+        assertThat(other.get(1, String.class)).isEqualTo("second");
+    }
+
+    @Test
+    void cacheable_method_fills_even_if_it_uses_the_cache_itself() {
+        Prices prices = prices();
+
+        transaction(
+                true,
+                () -> prices.find(() -> {
+                    fill(2, "tea");
+                    transaction(true, () -> prices.find(() -> "first"));
+                    return "second";
+                }));
+
+        assertThat(other.get(1, String.class)).isEqualTo("first");
+    }
+
+    @Test
+    void put_through_a_cache_that_is_kept_beyond_its_transaction_is_a_change() {
+        Cache kept = new TransactionTemplate(database).execute(status -> miss(1));
+
+        for (Cache each : List.of(kept, cache)) {
+            cache.evict(1);
+            transaction(true, () -> {
+                assertThat(each.get(1)).isNull();
+                putElsewhere(1, "old");
+                each.put(1, "new");
+            });
+            assertThat(other.get(1, String.class)).isEqualTo("new");
+        }
     }
 
     @Test
     void first_of_overlapping_fills_to_commit_is_stored_and_the_others_evict_nothing() {
         transaction(true, () -> {
-            assertThat(cache.get(1)).isNull();
+            Cache invocation = miss(1);
             transaction(true, () -> {
-                fill(other, 1, "first");
-                transaction(false, () -> fill(other, 1, "undone"));
+                fill(1, "first");
+                transaction(false, () -> fill(1, "undone"));
             });
-            cache.put(1, "second");
+            invocation.put(1, "second");
             assertThat(cache.get(1, String.class)).isEqualTo("second");
             assertThat(other.get(1, String.class)).isEqualTo("first");
         });
@@ -148,7 +257,7 @@ class TransactionAwareCacheIT {
     @ValueSource(strings = {"evict", "clear", "put", "uncommitted put"})
     void fill_is_dropped_if_the_entry_has_changed_since_its_miss(String change) {
         transaction(true, () -> {
-            assertThat(cache.get(1)).isNull();
+            Cache invocation = miss(1);
             transaction(!change.startsWith("uncommitted"), () -> {
                 switch (change) {
                     case "evict" -> other.evict(1);
@@ -157,8 +266,8 @@ class TransactionAwareCacheIT {
                 }
             });
             // A later miss must not renew the lease.
-            transaction(false, () -> other.get(1));
-            cache.put(1, "old");
+            transaction(false, () -> manager.getCache("prices").get(1));
+            invocation.put(1, "old");
         });
 
         assertThat(other.get(1, String.class)).isEqualTo(change.equals("put") ? "new" : null);
@@ -167,17 +276,14 @@ class TransactionAwareCacheIT {
     @Test
     void fill_is_not_stored_after_a_rollback_and_does_not_keep_the_next_one_out() {
         transaction(false, () -> {
-            fill(cache, 1, "undone");
+            fill(1, "undone");
             cache.put(2, "undone");
         });
-        transaction(
-                true,
-                () -> transaction(TransactionDefinition.PROPAGATION_NESTED, false, () -> fill(cache, 1, "undone")));
-        transaction(true, () -> List.of(1, 2, "1")
-                .forEach(key -> assertThat(other.get(key)).isNull()));
+        transaction(true, () -> transaction(TransactionDefinition.PROPAGATION_NESTED, false, () -> fill(1, "undone")));
+        transaction(true, () -> List.of(1, 2, "1").forEach(this::miss));
 
         for (Object key : List.of(1, 2, "1")) {
-            transaction(true, () -> fill(cache, key, key));
+            transaction(true, () -> fill(key, key));
         }
         assertThat(List.of(1, 2, "1"))
                 .allSatisfy(key -> assertThat(other.get(key).get()).isEqualTo(key));
@@ -187,15 +293,15 @@ class TransactionAwareCacheIT {
     @ValueSource(strings = {"fill", "evict", "clear", "hit"})
     void any_other_put_after_a_miss_is_a_change_and_evicts_what_others_have_filled(String before) {
         transaction(true, () -> {
-            assertThat(cache.get(1)).isNull();
+            Cache invocation = miss(1);
             putElsewhere(1, "old");
             switch (before) {
-                case "fill" -> cache.put(1, "old");
+                case "fill" -> invocation.put(1, "old");
                 case "evict" -> cache.evict(1);
                 case "clear" -> cache.clear();
-                default -> assertThat(cache.get(1, String.class)).isEqualTo("old");
+                default -> assertThat(invocation.get(1).get()).isEqualTo("old");
             }
-            cache.put(1, "new");
+            invocation.put(1, "new");
             assertThat(other.get(1)).isNull();
         });
 
@@ -207,13 +313,13 @@ class TransactionAwareCacheIT {
         cache.put(1, "tea");
 
         transaction(true, () -> {
-            assertThat(cache.get(2)).isNull();
+            Cache invocation = miss(2);
             putElsewhere(2, "tea");
-            cache.put(2, new Object());
-            fill(cache, 3, new byte[32 << 20]);
-            fill(cache, 4, new byte[2 << 20]);
+            invocation.put(2, new Object());
+            fill(3, new byte[32 << 20]);
+            fill(4, new byte[2 << 20]);
             assertThat(cache.get(3)).isNull();
-            fill(cache, 5, "tea");
+            fill(5, "tea");
         });
 
         assertThat(List.of(1, 2, 5))
