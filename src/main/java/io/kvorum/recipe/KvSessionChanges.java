@@ -16,22 +16,25 @@ record KvSessionChanges(Map<String, Buffer> before, Map<String, Buffer> after, S
         items.keySet()
                 .removeIf(name -> !after.containsKey(name) && (before.containsKey(name) || assigned.contains(name)));
         after.forEach((name, item) -> {
-            // An item that kept its value does not undo a removal, which may be a logout.
-            if (!item.equals(before.get(name)) || (assigned.contains(name) && stored.containsKey(name))) {
+            boolean isChanged = assigned.contains(name) || !item.equals(before.get(name));
+            // The removal of an item may be a logout, so only a new value undoes it.
+            if (isNewValue(name) || (isChanged && stored.containsKey(name))) {
                 items.put(name, item);
             }
         });
         return items;
     }
 
-    /** For a session that has left its id. Of what the request has loaded, even if it changed that in place, only the survivors remain. */
-    Map<String, Buffer> applyToSurvivors(Set<String> survivors) {
-        Map<String, Buffer> items = new LinkedHashMap<>(after);
-        before.forEach((name, item) -> {
-            if (!survivors.contains(name) && (!assigned.contains(name) || item.equals(after.get(name)))) {
-                items.remove(name);
-            }
-        });
-        return items;
+    /** For a session that has left its id. A loaded item survives only if the successor has it with the same value. */
+    Map<String, Buffer> applyToSurvivors(Map<String, Buffer> successor) {
+        Map<String, Buffer> survivors = new LinkedHashMap<>(before);
+        survivors.entrySet().retainAll(successor.entrySet());
+        return applyTo(survivors);
+    }
+
+    /** False for an item that was changed in place, or was assigned the value that it had. */
+    private boolean isNewValue(String name) {
+        return !before.containsKey(name)
+                || (assigned.contains(name) && !before.get(name).equals(after.get(name)));
     }
 }

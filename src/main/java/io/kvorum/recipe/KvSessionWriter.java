@@ -128,8 +128,8 @@ final class KvSessionWriter {
         return client.get(keys.of(base.id())).compose(old -> {
             Map<String, Buffer> stored = items(old);
             if (stored == null) {
-                return survivors(KvSessionKeys.hash(base.id()), MAX_MARKERS)
-                        .compose(names -> copy(changes.applyToSurvivors(names)));
+                return successor(KvSessionKeys.hash(base.id()), MAX_MARKERS)
+                        .compose(items -> copy(changes.applyToSurvivors(items)));
             }
             return copy(changes.applyTo(stored))
                     .compose(done -> Retries.of(this::writeMarker))
@@ -174,19 +174,18 @@ final class KvSessionWriter {
                         : Future.failedFuture(failure));
     }
 
-    /** The names of the items of the session at the end of the markers that begin at this hash. None if it has ended. */
-    private Future<Set<String>> survivors(String hash, int markersLeft) {
+    /** The items of the session at the end of the markers that begin at this hash. None if it has ended. */
+    private Future<Map<String, Buffer>> successor(String hash, int markersLeft) {
         return client.get(keys.marker(hash)).compose(read -> {
             Value marker = SessionCodec.newest(read);
             String marked = marker == null ? null : marker.asText();
             String next = KvSessionKeys.hash(state.id()).equals(marked) ? rival : marked;
             if (next == null || markersLeft == 0) {
-                return Future.succeededFuture(Set.of());
+                return Future.succeededFuture(Map.of());
             }
             return client.get(keys.ofHash(next))
                     .map(KvSessionWriter::items)
-                    .compose(items ->
-                            items == null ? survivors(next, markersLeft - 1) : Future.succeededFuture(items.keySet()));
+                    .compose(items -> items == null ? successor(next, markersLeft - 1) : Future.succeededFuture(items));
         });
     }
 }

@@ -189,6 +189,16 @@ class KvSessionStoreTest {
     }
 
     @Test
+    void an_application_may_delete_the_old_id_itself_before_the_flush() {
+        Session login = read().regenerateId().put("role", "admin");
+        await(store.delete(login.oldId()));
+        await(store.delete(login.oldId()).compose(deleted -> store.put(login)));
+
+        assertThat(read()).isNull();
+        assertThat(await(store.get(login.id())).data()).containsOnlyKeys("user", "role");
+    }
+
+    @Test
     void the_marker_of_an_unfinished_change_of_id_does_not_hide_a_logout() {
         Session slow = read().regenerateId();
         Session copy = store.createSession(TIMEOUT).put("user", "Ada");

@@ -105,17 +105,17 @@ final class SessionAttributes {
     /** Serializes only now, because an application may go on changing an object that it has set. A failure names all wrong attributes. */
     SessionChanges changes(Instant accessed, Optional<Duration> timeout) {
         Map<String, byte[]> changed = new HashMap<>();
-        Set<String> kept = new HashSet<>();
+        Set<String> ifPresent = new HashSet<>();
         List<IllegalArgumentException> refusals = new ArrayList<>();
         for (String name : namesToCheck) {
             if (values.get(name) == null) {
                 continue;
             }
             boolean isUnchanged = isUnchanged(name);
-            if (isUnchanged && assigned.contains(name)) {
-                kept.add(name);
-            }
             if (!isUnchanged || assigned.contains(name)) {
+                if (isUnchanged || !assigned.contains(name)) {
+                    ifPresent.add(name);
+                }
                 try {
                     changed.put(name, serializer.serialize(name, values.get(name)));
                 } catch (IllegalArgumentException e) {
@@ -128,9 +128,7 @@ final class SessionAttributes {
                     refusals.stream().map(Throwable::getMessage).collect(Collectors.joining(". ")),
                     refusals.get(0).getCause());
         }
-        Set<String> inPlace = new HashSet<>(changed.keySet());
-        inPlace.removeAll(assigned);
-        return new SessionChanges(accessed, timeout, changed, kept, inPlace, removed());
+        return new SessionChanges(accessed, timeout, changed, ifPresent, removed());
     }
 
     private boolean isUnchanged(String name) {

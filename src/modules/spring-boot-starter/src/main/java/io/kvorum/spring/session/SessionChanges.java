@@ -2,6 +2,7 @@ package io.kvorum.spring.session;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -10,15 +11,13 @@ import java.util.Set;
 /**
  * What one request has changed in a session.
  *
- * @param kept those of {@code set} that were assigned the value that they had
- * @param inPlace those of {@code set} that are still the object that was loaded
+ * @param ifPresent those of {@code set} that were changed in place, or were assigned the value that they had
  */
 record SessionChanges(
         Instant accessed,
         Optional<Duration> timeout,
         Map<String, byte[]> set,
-        Set<String> kept,
-        Set<String> inPlace,
+        Set<String> ifPresent,
         Set<String> removed) {
     /** Whether the request did no more than access the session. */
     boolean isEmpty() {
@@ -43,17 +42,15 @@ record SessionChanges(
         attributes.keySet().removeAll(removed);
         attributes.putAll(set);
         // The removal of such an attribute may be a logout.
-        attributes.keySet().removeIf(name -> kept.contains(name) && !stored.containsKey(name));
+        attributes.keySet().removeIf(name -> ifPresent.contains(name) && !stored.containsKey(name));
         return attributes;
     }
 
-    /** For a session that has left its id. Of what the request has loaded, only the surviving attributes remain. */
-    SessionData applyToSurvivors(SessionData loaded, Set<String> survivors) {
-        Map<String, byte[]> left = new HashMap<>(loaded.attributes());
-        left.keySet().retainAll(survivors);
-        Map<String, byte[]> attributes = applyTo(left);
-        attributes.keySet().removeIf(name -> inPlace.contains(name) && !survivors.contains(name));
-        return withAttributes(loaded, attributes);
+    /** For a session that has left its id. A loaded attribute survives only if the successor has it with the same value. */
+    SessionData applyToSurvivors(SessionData loaded, Map<String, byte[]> successor) {
+        Map<String, byte[]> survivors = new HashMap<>(loaded.attributes());
+        survivors.entrySet().removeIf(each -> !Arrays.equals(each.getValue(), successor.get(each.getKey())));
+        return withAttributes(loaded, applyTo(survivors));
     }
 
     private SessionData withAttributes(SessionData stored, Map<String, byte[]> attributes) {

@@ -6,8 +6,8 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.kvorum.api.ConditionFailedException;
 import io.kvorum.api.UnknownOutcomeException;
 import io.kvorum.api.WriteOptions;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -115,9 +115,9 @@ final class SessionWriter {
     private CompletionStage<Optional<StoredSession>> changeIdLate(
             StoredSession loaded, String newId, SessionChanges changes, boolean again) {
         return successor(loaded.id(), newId, MAX_MARKERS).thenCompose(successor -> {
-            Set<String> survivors =
-                    successor.map(found -> found.data().attributes().keySet()).orElse(Set.of());
-            SessionData next = changes.applyToSurvivors(loaded.data(), survivors)
+            Map<String, byte[]> attributes =
+                    successor.map(found -> found.data().attributes()).orElse(Map.of());
+            SessionData next = changes.applyToSurvivors(loaded.data(), attributes)
                     .with(new SessionData.Trailer(newId, true, Optional.empty()));
             if (successor.isPresent() || !next.attributes().isEmpty()) {
                 return overwrite(newId, next, index.principal(loaded.data(), next), again);
