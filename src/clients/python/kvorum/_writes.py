@@ -25,7 +25,7 @@ _CODES_WITH_RECEIPT = {
     "not_a_rate_limit",
 }
 _BAD_TIME_CODES = {"id_too_old", "clock_skew"}
-_NO_ID_CODES = {"needs_lww", "level_not_reached"}
+_NO_ID_CODES = {"needs_lww"}
 REFUSED_ID_CODES = _BAD_TIME_CODES | _NO_ID_CODES
 MAX_REFUSED_IDS = 3
 # A healthy node can pause for about this many seconds.
