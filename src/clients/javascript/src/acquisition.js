@@ -1,4 +1,4 @@
-import { isDeniedLogin, isTransient, LockHeldError } from './errors.js';
+import { isDeniedLogin, isOverload, isTransient, LockHeldError, wasShed } from './errors.js';
 import { AcquisitionPlan, blindTimeout } from './plan.js';
 import { QueueTerms } from './queue.js';
 import { backoff, now, sleep, wait } from './time.js';
@@ -18,7 +18,11 @@ import { backoff, now, sleep, wait } from './time.js';
 /** Ends an acquisition, because its secret is wrong, used or expired. Applications never see it. */
 export class NotDetachedError extends Error {}
 
-export const POLL_BACKOFF = { initial: 10, max: 250 };
+/**
+ * Returns the limits of the pause after a request that did not get its key.
+ * @param {unknown} refusal
+ */
+export const backoffAfter = (refusal) => ({ initial: 10, max: isOverload(refusal) ? 1000 : 250 });
 
 /** Takes the steps that the plan chooses for one caller, until it has the lock or gives up. */
 export class Acquisition {
@@ -76,7 +80,7 @@ export class Acquisition {
    * @returns {Promise<Answer>}
    */
   async #backOff(left) {
-    const delay = Math.min(backoff(this.#backoffs++, POLL_BACKOFF), left);
+    const delay = Math.min(backoff(this.#backoffs++, backoffAfter(this.#lastError)), left);
     await sleep(delay, { signal: this.#waiter.signal });
     return 'rested';
   }
@@ -88,6 +92,7 @@ export class Acquisition {
    */
   async #ask(step, times) {
     const isBlind = step.do === 'insert' || step.do === 'reserve';
+    const isFirst = !this.request;
     this.request = this.#dispatcher.admit(() => {
       if (step.do === 'read') return this.#read();
       return isBlind ? this.#writeBlind(step, times) : this.#write(step);
@@ -96,6 +101,8 @@ export class Acquisition {
     try {
       return await this.request;
     } catch (error) {
+      // Nothing has begun, and to wait would keep the overload alive.
+      if (isFirst && wasShed(error)) throw error;
       // A read follows a blind write, and explains its failure.
       if (isBlind ? isDeniedLogin(error) : !isTransient(error)) throw error;
       this.#lastError = error;

@@ -29,7 +29,7 @@ import { Deferred, wait } from './time.js';
 export class Dispatcher {
   #keyQueues;
   #outbox;
-  /** Locks are renewed and released through this outbox, so that no burst can hold them up. */
+  /** Renewals, releases and results of once() use this outbox, so that no burst holds them up. */
   #urgentOutbox;
   #admission;
   #running = 0;

@@ -151,6 +151,31 @@ export function isTransient(error) {
   return error instanceof KvorumError && !final.some((type) => error instanceof type);
 }
 
+export function shedError() {
+  return new UnavailableError(
+    'The request was not sent, because this client makes more calls than the cluster can serve. ' +
+      'Make fewer calls, or add capacity',
+    { code: 'overloaded' },
+  );
+}
+
+/**
+ * Returns whether a node or this client has refused a call because of an overload.
+ * @param {unknown} error
+ * @returns {error is UnavailableError}
+ */
+export function isOverload(error) {
+  return error instanceof UnavailableError && error.code === 'overloaded';
+}
+
+/**
+ * Returns whether that was this client, so that the call was never sent.
+ * @param {unknown} error
+ */
+export function wasShed(error) {
+  return isOverload(error) && error.status === 0;
+}
+
 /**
  * Returns whether the error reports a lost lock, also as a cause, in an AggregateError or in a
  * SuppressedError. The code identifies it, because a program can load two copies of this client.

@@ -1,8 +1,8 @@
-import { POLL_BACKOFF } from './acquisition.js';
+import { backoffAfter } from './acquisition.js';
 import { checkDuration } from './arguments.js';
 import { Entry } from './entry.js';
 import { decodeResult } from './envelope.js';
-import { InProgressError, isDeniedLogin, isTransient } from './errors.js';
+import { InProgressError, isDeniedLogin, isTransient, wasShed } from './errors.js';
 import { sha256Hex } from './hash.js';
 import { parse } from './json.js';
 import { Operation } from './operations.js';
@@ -148,13 +148,14 @@ export class Once {
     signal.throwIfAborted();
     const write = () =>
       lease.acquire({ timeout: blindTimeout(deadline - now()) }).catch((error) => {
-        if (isDeniedLogin(error)) throw error;
+        if (isDeniedLogin(error) || wasShed(error)) throw error;
         return false;
       });
     try {
       return await this.#acquire(key, write, signal);
     } catch (error) {
-      if (signal.aborted || !isTransient(error)) throw error;
+      // If the write was shed, nothing has begun, and to wait would keep the overload alive.
+      if (signal.aborted || !isTransient(error) || wasShed(error)) throw error;
       return false;
     }
   }
@@ -169,9 +170,10 @@ export class Once {
         return await this.#attempt(runner, { delay, signal });
       } catch (error) {
         if (signal.aborted || !isTransient(error) || now() >= deadline) throw error;
+        const limits = backoffAfter(error);
+        const max = Math.max(limits.max, POLL_DELAY_PER_KEY * this.#polls.size);
+        delay = Math.min(backoff(polls, { ...limits, max }), deadline - now());
       }
-      const max = Math.max(POLL_BACKOFF.max, POLL_DELAY_PER_KEY * this.#polls.size);
-      delay = Math.min(backoff(polls, { ...POLL_BACKOFF, max }), deadline - now());
     }
   }
 

@@ -213,7 +213,8 @@ export class Runner {
    */
   async #replacePending(json, { ref }) {
     // The client's own timeout may be too short for a large result, or endless.
-    const options = { timeout: Math.max(MIN_STORE_TIMEOUT, this.lease.duration / 4), ref };
+    const timeout = Math.max(MIN_STORE_TIMEOUT, this.lease.duration / 4);
+    const options = { timeout, ref, urgent: true };
     let ifMatch = this.lease.etag;
     if (this.#hasAttempted) {
       const found = await this.lease.read(options);

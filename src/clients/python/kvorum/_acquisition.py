@@ -17,6 +17,8 @@ from ._errors import (
     RejectedError,
     UnavailableError,
     UnknownOutcomeError,
+    is_overload,
+    was_shed,
 )
 from ._lease import Lease
 from ._operations import Operation
@@ -156,7 +158,8 @@ class Acquisition:
     async def _back_off(self, left: float) -> Answer:
         # The first insert has learned nothing about the key, so a replay of once() needs no pause.
         if not self._follows_insert:
-            pause = backoff(self._back_offs, first=0.01, longest=0.25)
+            longest = 1 if is_overload(self._error) else 0.25
+            pause = backoff(self._back_offs, first=0.01, longest=longest)
             self._back_offs += 1
             await self._session.runtime.sleep(min(pause, left))
         return "rested"
@@ -182,7 +185,8 @@ class Acquisition:
                 is_final = is_denied or error.code == "closed"
             else:
                 is_final = isinstance(error, RejectedError)
-            if is_final:
+            # If the first request was shed, to wait would only keep the overload alive.
+            if is_final or (self._plan.state is State.START and was_shed(error)):
                 raise
             self._error = error
             return "failed"

@@ -4,7 +4,8 @@ While few calls are in flight, each caller sends its own. Shared batches are sen
 so a caller that is cancelled or interrupted takes nobody else's request with it.
 
 The number of their items in flight grows while nodes serve them promptly, as in TCP's slow start.
-Further items would only wait at a node, where their windows run out.
+Further items would only wait at a node, where their windows run out. A request that has waited for
+room is refused if too little of a strict timeout is left.
 """
 
 import itertools
@@ -12,6 +13,7 @@ import math
 from collections import OrderedDict
 from dataclasses import dataclass
 
+from ._backlog import Backlog
 from ._call import Call
 from ._request import Request
 from ._runtime import Condition
@@ -52,6 +54,7 @@ class Batcher:
         self._item_limit = _MIN_ITEMS_IN_FLIGHT
         # Whether the last batch has left requests behind. Lingering would then gain nothing.
         self._has_backlog = False
+        self._backlog = Backlog()
         self.moved_at = -math.inf
         transport.stop_listeners.add(self._fail_waiting)
 
@@ -91,6 +94,7 @@ class Batcher:
     def _enqueue(self, submission: Submission) -> None:
         self._waiting[submission] = None
         for request in submission.requests:
+            request.backlog = self._backlog
             request.deadline.enter_queue(lambda: self.moved_at)
 
     def withdraw(self, submission: Submission) -> None:
@@ -145,6 +149,8 @@ class Batcher:
             raise
         with self._transport.mutex:
             self._has_sender = False
+            if self._has_backlog:
+                self._refuse_late_requests()
             if not self._waiting:
                 self._has_backlog = False
                 return
@@ -156,13 +162,35 @@ class Batcher:
                 call = Call(self._transport, first.requests)
             self._running.add(call)
             self._has_backlog = bool(self._waiting)
-        started_at = now()
+        started_at, latency_before = now(), self._backlog.latency
         try:
             self._ensure_sender()
             await call.run()
-            self._adjust_item_limit(call, latency=now() - started_at)
+            latency = now() - started_at
+            self._adjust_item_limit(call, latency=latency)
+            for _ in filter(Request.was_served, call.requests):
+                self._backlog.record_served(latency, latency_before)
         finally:
             self._finish(call)
+
+    def _refuse_late_requests(self) -> None:
+        """Looks as far into the queue as the next batch can. The caller holds the mutex."""
+        late = []
+        for position, submission in enumerate(self._waiting):
+            if position - len(late) > _LOOKAHEAD:
+                break
+            if all(map(self._is_too_late, submission.requests)):
+                late.append(submission)
+        for submission in late:
+            self._waiting.pop(submission, None)
+            for request in submission.requests:
+                request.give_up()
+
+    def _is_too_late(self, request: Request) -> bool:
+        deadline = request.deadline
+        return deadline.is_strict and self._backlog.is_too_late(
+            deadline.started_at, deadline.remaining()
+        )
 
     async def _wait_for_capacity(self) -> None:
         with self._transport.mutex:
@@ -213,6 +241,8 @@ class Batcher:
     def _finish(self, call: Call) -> None:
         if any(map(Request.was_served, call.requests)):
             self.moved_at = now()
+            if self._has_backlog:
+                self._backlog.record_move(self.moved_at)
         self._running.discard(call)
         self._shared.discard(call)
         self._call_ended.notify_all()

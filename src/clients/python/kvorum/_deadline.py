@@ -23,6 +23,7 @@ class Deadline:
     def __init__(self, timeout: float, resolved_at: Callable[[], float] | None = None) -> None:
         self._resolved_at = resolved_at if isinstance(timeout, _DefaultTimeout) else None
         self.timeout = timeout
+        self.is_strict = not isinstance(timeout, _DefaultTimeout)
         self._started_at = now()
         self._queued_at = self._started_at
         self._served_at: Callable[[], float] | None = None
@@ -47,12 +48,12 @@ class Deadline:
         self._started_at = now()
 
     def restart_at(self, time: float) -> None:
-        if isinstance(self.timeout, _DefaultTimeout):
+        if not self.is_strict:
             self._started_at = time
 
     def enter_queue(self, served_at: Callable[[], float]) -> None:
         """`served_at` tells when the queue has last moved."""
-        if isinstance(self.timeout, _DefaultTimeout):
+        if not self.is_strict:
             self._queued_at = now()
             self._served_at = served_at
 

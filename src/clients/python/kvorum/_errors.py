@@ -148,6 +148,24 @@ def changed_value_error() -> UnavailableError:
     )
 
 
+def shed_error() -> UnavailableError:
+    return UnavailableError(
+        "The request was not sent, because this client makes more calls than the cluster can "
+        "serve. Make fewer calls, or add capacity",
+        {"code": "overloaded"},
+    )
+
+
+def is_overload(result: object) -> bool:
+    """Whether a node or this client has refused a request because of an overload."""
+    return isinstance(result, UnavailableError) and result.code == "overloaded"
+
+
+def was_shed(error: KvorumError) -> bool:
+    """Whether that was this client, so that the request was never sent."""
+    return is_overload(error) and not error.status
+
+
 def closed_error() -> RejectedError:
     return RejectedError("The client is closed", {"code": "closed"})
 

@@ -313,11 +313,12 @@ class Once:
             is_last = attempt and now() >= deadline
             try:
                 if attempt:
-                    found = await session.execute(self._key.read, timeout)
+                    found = await session.execute(self._key.read, timeout, is_urgent=True)
                     if found and not self._is_pending(document_of(found)):
                         return document_of(found)
                     etag = found.etag if found else None
-                await session.execute(self._key.put(done, self._ttl, etag), timeout)
+                put = self._key.put(done, self._ttl, etag)
+                await session.execute(put, timeout, is_urgent=True)
                 return done
             except KvorumError as error:
                 if is_last or session.transport.is_stopped or isinstance(error, RejectedError):

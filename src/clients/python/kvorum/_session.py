@@ -40,7 +40,7 @@ _BRIEF_CLEANUP_WAIT = 0.05
 
 
 class Session:
-    """An urgent request renews or releases a lock, and waits behind no ordinary one."""
+    """An urgent request renews or ends a lease, and waits behind no ordinary one."""
 
     def __init__(self, settings: Settings, runtime: Runtime) -> None:
         self.settings = settings

@@ -1,0 +1,78 @@
+"""Requests that wait for room, on a clock that only the mock node moves."""
+
+import asyncio
+import json
+import sys
+from pathlib import Path
+
+import pytest
+from conftest import Json, Mock
+
+from kvorum import AsyncKvorum, UnavailableError
+from kvorum._backlog import Backlog
+from kvorum._time import now
+
+CASES = json.loads((Path(__file__).parents[2] / "backlog-cases.json").read_text())["cases"]
+
+
+class Clock:
+    def __init__(self) -> None:
+        self.time = now()
+
+    def take(self, seconds: float) -> str:
+        self.time += seconds
+        return "ok"
+
+
+@pytest.fixture
+def clock(monkeypatch: pytest.MonkeyPatch) -> Clock:
+    clock = Clock()
+    for name, module in list(sys.modules.items()):
+        if name.startswith("kvorum.") and getattr(module, "now", None) is now:
+            monkeypatch.setattr(module, "now", lambda: clock.time)
+    return clock
+
+
+@pytest.mark.parametrize("case", CASES.values(), ids=list(CASES))
+def test_a_waiting_request_is_judged_as_in_the_table(case: Json) -> None:
+    backlog, time = Backlog(), 0.0
+    for millis in case["rounds"]:
+        latency_before = backlog.latency
+        for _ in range(64):
+            backlog.record_served(millis / 1000, latency_before)
+        time += millis / 1000
+        backlog.record_move(time)
+    joined_at = case["joinedAt"] / 1000
+    assert backlog.is_too_late(joined_at, case["left"] / 1000) == case["tooLate"]
+    assert backlog.is_overload(joined_at, time + case.get("pause", 0) / 1000) == case["overload"]
+
+
+def test_a_request_with_less_than_twice_the_latency_left_is_not_sent(
+    mock: Mock, clock: Clock
+) -> None:
+    async def burst() -> list[object]:
+        async with AsyncKvorum(node.url, connections=1, timeout=30) as kv:
+            puts = [kv.put(f"k{number}", 1) for number in range(40)]
+            return list(await asyncio.gather(*puts, return_exceptions=True))
+
+    node = mock(lambda: clock.take(1))
+    results = asyncio.run(burst())
+    # The thirtieth would have one second left. A request that seems overdue raises the estimate.
+    assert 20 < len(node.items) < 30
+    assert [type(result) for result in results[29:]] == [UnavailableError] * 11
+
+
+def test_once_gives_up_in_a_lasting_backlog(mock: Mock, clock: Clock) -> None:
+    async def overload() -> None:
+        async with AsyncKvorum(node.url, connections=1, timeout=30) as kv:
+            puts = [asyncio.ensure_future(kv.put(f"k{number}", 1)) for number in range(28)]
+            await puts[9]
+            puts += [asyncio.ensure_future(kv.put(f"l{number}", 1)) for number in range(20)]
+            with pytest.raises(UnavailableError) as raised:
+                await kv.once("new", pytest.fail, max_wait=3600)
+            assert (raised.value.code, raised.value.status) == ("overloaded", 0)
+            await asyncio.gather(*puts, return_exceptions=True)
+
+    node = mock(lambda: clock.take(1))
+    asyncio.run(overload())
+    assert "new" not in [item["key"] for item in node.items]
