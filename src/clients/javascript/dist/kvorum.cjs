@@ -353,6 +353,18 @@ function isTransient(error) {
   const final = [RejectedError, FingerprintMismatchError, ResultNotStoredError];
   return error instanceof KvorumError && !final.some((type) => error instanceof type);
 }
+function shedError() {
+  return new UnavailableError(
+    "The request was not sent, because this client makes more calls than the cluster can serve. Make fewer calls, or add capacity",
+    { code: "overloaded" }
+  );
+}
+function isOverload(error) {
+  return error instanceof UnavailableError && error.code === "overloaded";
+}
+function wasShed(error) {
+  return isOverload(error) && error.status === 0;
+}
 function reportsLostLock(error) {
   const linked = /* @__PURE__ */ new Set([error]);
   for (const each of linked) {
@@ -454,7 +466,7 @@ var RECEIPT_CODES = [
 ];
 var PERMANENT_STATUSES = [400, 401, 403, 413];
 var BAD_TIME_CODES = ["id_too_old", "clock_skew"];
-var NO_IDS_CODES = ["needs_lww", "level_not_reached"];
+var NO_IDS_CODES = ["needs_lww"];
 var REFUSED_ID_CODES = [...BAD_TIME_CODES, ...NO_IDS_CODES];
 var MAX_REFUSED_IDS = 3;
 var MAX_LEARNED_WINDOW = 2e3;
@@ -690,6 +702,11 @@ var Call = class {
    * @type {Result | undefined}
    */
   finalResult;
+  /**
+   * That of its outbox, once it has joined one.
+   * @type {import('./backlog.js').Backlog | undefined}
+   */
+  backlog;
   #cluster;
   /**
    * Most items of an explicit batch end before anybody waits for them, and need no promise.
@@ -779,6 +796,10 @@ var Call = class {
   /** Fails the call with a summary of its attempts. */
   giveUp() {
     const failure = this.#stage?.describeFailure?.();
+    if (!failure && this.backlog?.isOverload(this.deadline.startedAt, now())) {
+      this.finish({ error: shedError() });
+      return;
+    }
     const message = failure?.message ?? `The request was not sent: it waited too long for its token, or for earlier calls (timeout: ${this.deadline.timeout} ms)`;
     this.finish({ error: new UnavailableError(message, this.#lastRefusal ?? failure?.problem) });
   }
@@ -2694,6 +2715,48 @@ function letPass(call, slot) {
   slot.placement.outbox?.add(call);
 }
 
+// src/backlog.js
+var BURST = 3e3;
+var STANDSTILL = 2e3;
+var SMOOTHING = 8;
+var Backlog = class {
+  /** The moving average of the time that calls have taken. */
+  latency = 0;
+  /** The same for what two calls in a row have taken, which a cold start or one pause cannot raise. */
+  #lastingLatency = 0;
+  #beganAt = -Infinity;
+  #movedAt = -Infinity;
+  /**
+   * @param {number} took
+   * @param {number} latencyBefore the latency when the call was sent
+   */
+  recordServed(took, latencyBefore) {
+    this.latency += (took - this.latency) / SMOOTHING;
+    this.#lastingLatency += (Math.min(took, latencyBefore) - this.#lastingLatency) / SMOOTHING;
+  }
+  /** @param {number} time when a call was served while others waited for room */
+  recordMove(time) {
+    if (time - this.#movedAt > STANDSTILL) this.#beganAt = time;
+    this.#movedAt = time;
+  }
+  /**
+   * A call that left at its last moment would waste a node's work, and end in doubt.
+   * @param {number} joinedAt
+   * @param {number} left what remains of its timeout
+   */
+  isTooLate(joinedAt, left) {
+    return this.#movedAt > joinedAt && left < 2 * this.#lastingLatency;
+  }
+  /**
+   * Whether a call is held up by an overload, and not by a burst or an outage.
+   * @param {number} joinedAt
+   * @param {number} time
+   */
+  isOverload(joinedAt, time) {
+    return joinedAt - this.#beganAt >= BURST && time - this.#movedAt <= STANDSTILL;
+  }
+};
+
 // src/outbox.js
 var MAX_BATCH_CALLS = 128;
 var MAX_BATCH_BYTES = 64 * 1024;
@@ -2717,6 +2780,9 @@ var Outbox = class {
   /** @type {Map<Batch, { isExplicit: boolean }>} */
   #inFlight = /* @__PURE__ */ new Map();
   #callLimit = MIN_CALLS_IN_FLIGHT;
+  #backlog = new Backlog();
+  /** Whether the last flush has left calls behind. */
+  #isBacklogged = false;
   #isFlushScheduled = false;
   /** @type {(() => void) | undefined} */
   #cancelLinger;
@@ -2735,6 +2801,7 @@ var Outbox = class {
   /** @param {Call} call */
   add(call) {
     call.moveTo(this);
+    call.backlog = this.#backlog;
     this.#queue.add(call);
     this.#index(call);
     this.#scheduleFlush();
@@ -2744,6 +2811,7 @@ var Outbox = class {
     this.#queue.delete(call);
     if (this.#queue.size === 0) {
       this.#stopLingering();
+      this.#isBacklogged = false;
       this.#reads = void 0;
     } else if (this.#reads && call.operation) {
       const reads = this.#reads.get(call.operation.key);
@@ -2779,8 +2847,22 @@ var Outbox = class {
   }
   #flush() {
     this.#stopLingering();
-    while (this.#queue.size > 0 && this.#hasCapacity()) this.#send(this.#takeBatch());
+    while (this.#queue.size > 0 && this.#hasCapacity()) {
+      if (this.#isBacklogged) this.#refuseLateCalls();
+      if (this.#queue.size > 0) this.#send(this.#takeBatch());
+    }
+    this.#isBacklogged = this.#queue.size > 0;
     this.#linger();
+  }
+  /** Looks as far into the queue as the next batch can. */
+  #refuseLateCalls() {
+    let kept = 0;
+    for (const call of this.#queue) {
+      const { deadline } = call;
+      if (deadline.isStrict && this.#backlog.isTooLate(deadline.startedAt, deadline.remaining()))
+        call.giveUp();
+      else if (++kept === MAX_BATCH_CALLS + MAX_SKIPPED_CALLS) return;
+    }
   }
   #linger() {
     if (this.#queue.size === 0) return;
@@ -2833,8 +2915,9 @@ var Outbox = class {
   /** @param {Call[]} calls */
   #send(calls) {
     const sentAt = now();
+    const { latency } = this.#backlog;
     const batch = new Batch(this.#cluster, calls, {
-      onServed: () => this.#recordServed(sentAt),
+      onServed: () => this.#recordServed(sentAt, latency),
       releaseConnection: () => {
         this.#inFlight.delete(batch);
         this.#scheduleFlush();
@@ -2843,9 +2926,14 @@ var Outbox = class {
     this.#inFlight.set(batch, { isExplicit: Boolean(calls[0].part) });
     void batch.run();
   }
-  /** @param {number} sentAt */
-  #recordServed(sentAt) {
+  /**
+   * @param {number} sentAt
+   * @param {number} latencyBefore
+   */
+  #recordServed(sentAt, latencyBefore) {
     this.servedAt = now();
+    this.#backlog.recordServed(this.servedAt - sentAt, latencyBefore);
+    if (this.#isBacklogged) this.#backlog.recordMove(this.servedAt);
     if (this.servedAt - sentAt < TARGET_LATENCY) {
       this.#callLimit = Math.min(MAX_CALLS_IN_FLIGHT, this.#callLimit + 1);
     } else {
@@ -3296,7 +3384,7 @@ function resolveSettings(settings) {
 var Dispatcher = class {
   #keyQueues;
   #outbox;
-  /** Locks are renewed and released through this outbox, so that no burst can hold them up. */
+  /** Renewals, releases and results of once() use this outbox, so that no burst holds them up. */
   #urgentOutbox;
   #admission;
   #running = 0;
@@ -3562,7 +3650,7 @@ var QueueTerms = class {
 // src/acquisition.js
 var NotDetachedError = class extends Error {
 };
-var POLL_BACKOFF = { initial: 10, max: 250 };
+var backoffAfter = (refusal) => ({ initial: 10, max: isOverload(refusal) ? 1e3 : 250 });
 var Acquisition = class {
   /**
    * The latest request, which runs on after an abort.
@@ -3614,7 +3702,7 @@ var Acquisition = class {
    * @returns {Promise<Answer>}
    */
   async #backOff(left) {
-    const delay = Math.min(backoff(this.#backoffs++, POLL_BACKOFF), left);
+    const delay = Math.min(backoff(this.#backoffs++, backoffAfter(this.#lastError)), left);
     await sleep(delay, { signal: this.#waiter.signal });
     return "rested";
   }
@@ -3625,6 +3713,7 @@ var Acquisition = class {
    */
   async #ask(step, times) {
     const isBlind = step.do === "insert" || step.do === "reserve";
+    const isFirst = !this.request;
     this.request = this.#dispatcher.admit(() => {
       if (step.do === "read") return this.#read();
       return isBlind ? this.#writeBlind(step, times) : this.#write(step);
@@ -3633,6 +3722,7 @@ var Acquisition = class {
     try {
       return await this.request;
     } catch (error) {
+      if (isFirst && wasShed(error)) throw error;
       if (isBlind ? isDeniedLogin(error) : !isTransient(error)) throw error;
       this.#lastError = error;
       return "failed";
@@ -5120,7 +5210,8 @@ var Runner = class {
    * @param {{ ref: boolean }} attempt
    */
   async #replacePending(json, { ref }) {
-    const options = { timeout: Math.max(MIN_STORE_TIMEOUT, this.lease.duration / 4), ref };
+    const timeout = Math.max(MIN_STORE_TIMEOUT, this.lease.duration / 4);
+    const options = { timeout, ref, urgent: true };
     let ifMatch = this.lease.etag;
     if (this.#hasAttempted) {
       const found = await this.lease.read(options);
@@ -5282,13 +5373,13 @@ var Once = class {
   async #writeFirst({ key, lease }, { deadline, signal }) {
     signal.throwIfAborted();
     const write = () => lease.acquire({ timeout: blindTimeout(deadline - now()) }).catch((error) => {
-      if (isDeniedLogin(error)) throw error;
+      if (isDeniedLogin(error) || wasShed(error)) throw error;
       return false;
     });
     try {
       return await this.#acquire(key, write, signal);
     } catch (error) {
-      if (signal.aborted || !isTransient(error)) throw error;
+      if (signal.aborted || !isTransient(error) || wasShed(error)) throw error;
       return false;
     }
   }
@@ -5302,9 +5393,10 @@ var Once = class {
         return await this.#attempt(runner, { delay, signal });
       } catch (error) {
         if (signal.aborted || !isTransient(error) || now() >= deadline) throw error;
+        const limits = backoffAfter(error);
+        const max = Math.max(limits.max, POLL_DELAY_PER_KEY * this.#polls.size);
+        delay = Math.min(backoff(polls, { ...limits, max }), deadline - now());
       }
-      const max = Math.max(POLL_BACKOFF.max, POLL_DELAY_PER_KEY * this.#polls.size);
-      delay = Math.min(backoff(polls, { ...POLL_BACKOFF, max }), deadline - now());
     }
   }
   /**

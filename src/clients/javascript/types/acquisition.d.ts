@@ -11,10 +11,10 @@
 /** Ends an acquisition, because its secret is wrong, used or expired. Applications never see it. */
 export class NotDetachedError extends Error {
 }
-export namespace POLL_BACKOFF {
-    let initial: number;
-    let max: number;
-}
+export function backoffAfter(refusal: unknown): {
+    initial: number;
+    max: number;
+};
 /** Takes the steps that the plan chooses for one caller, until it has the lock or gives up. */
 export class Acquisition {
     /**

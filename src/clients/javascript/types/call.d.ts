@@ -64,6 +64,11 @@ export class Call {
      * @type {Result | undefined}
      */
     finalResult: Result | undefined;
+    /**
+     * That of its outbox, once it has joined one.
+     * @type {import('./backlog.js').Backlog | undefined}
+     */
+    backlog: import("./backlog.js").Backlog | undefined;
     operation: Operation | undefined;
     path: string | undefined;
     queue: import("./queue.js").QueueTerms | undefined;

@@ -23,6 +23,18 @@ export function proxyError(status: number, { isWrite }?: {
  * @param {unknown} error
  */
 export function isTransient(error: unknown): boolean;
+export function shedError(): UnavailableError;
+/**
+ * Returns whether a node or this client has refused a call because of an overload.
+ * @param {unknown} error
+ * @returns {error is UnavailableError}
+ */
+export function isOverload(error: unknown): error is UnavailableError;
+/**
+ * Returns whether that was this client, so that the call was never sent.
+ * @param {unknown} error
+ */
+export function wasShed(error: unknown): boolean;
 /**
  * Returns whether the error reports a lost lock, also as a cause, in an AggregateError or in a
  * SuppressedError. The code identifies it, because a program can load two copies of this client.

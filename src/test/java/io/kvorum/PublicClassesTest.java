@@ -46,7 +46,7 @@ class PublicClassesTest {
 
     /** The manual shows none of these, although public classes name them or stand beside them. They may change freely. */
     private static final Pattern UNDOCUMENTED = Pattern.compile(
-            "io\\.kvorum\\.((json|ring|runtime)\\..*|client\\.(InsertQueue|QueuedInsert)|failure\\.(Invariant|SocketErrors))");
+            "io\\.kvorum\\.((json|ring|runtime)\\..*|client\\.(InsertQueue|QueuedInsert|UrgentCalls)|failure\\.(Invariant|SocketErrors))");
 
     /** Records that gain a component with every new setting: applications read them, and {@link ConfigLoader} makes them. */
     private static final Set<String> ONLY_READ = Set.of("io.kvorum.config", "io.kvorum.cluster");

@@ -1,6 +1,7 @@
 package io.kvorum.recipe;
 
 import io.kvorum.client.KvClient;
+import io.kvorum.client.UrgentCalls;
 import io.kvorum.cluster.Backoff;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Entropy;
@@ -15,8 +16,15 @@ import io.kvorum.port.Scheduler;
 record Loop(KvClient client, Clock clock, Scheduler scheduler, Entropy entropy) {
     static final long LONGEST_BACKOFF_MILLIS = 500;
 
+    private static final long LONGEST_OVERLOAD_BACKOFF_MILLIS = 1000;
+
     /** The average time between a client's polls, however many keys it waits for. This leaves capacity for its renewals. */
     private static final long MILLIS_BETWEEN_POLLS = 2;
+
+    /** The client for calls that renew or end a lease. */
+    KvClient urgentClient() {
+        return client instanceof UrgentCalls calls ? calls.urgent() : client;
+    }
 
     boolean retriesWrites() {
         return !(client instanceof RetrySettings settings) || settings.retriesWrites();
@@ -34,6 +42,10 @@ record Loop(KvClient client, Clock clock, Scheduler scheduler, Entropy entropy) 
 
     long backoffMillis(int attempt) {
         return new Backoff(10, LONGEST_BACKOFF_MILLIS, entropy).delayMillis(attempt);
+    }
+
+    long overloadBackoffMillis(int attempt) {
+        return new Backoff(10, LONGEST_OVERLOAD_BACKOFF_MILLIS, entropy).delayMillis(attempt);
     }
 
     /** A randomized minimum time between the polls of one of so many waiters. */

@@ -193,7 +193,7 @@ final class Once {
 
     /** The first runner to finish wins, so this also replaces the pending entry of a runner that has taken over. */
     private Future<OnceEntry> readAndWrite(Value done) {
-        return key.read(null).compose(read -> {
+        return key.readUrgently(null).compose(read -> {
             OnceEntry found = read.found() ? key.entry(read) : null;
             return found != null && found.isDone()
                     ? Future.succeededFuture(found)
@@ -202,7 +202,7 @@ final class Once {
     }
 
     private Future<OnceEntry> write(Value done, PutOptions condition) {
-        return loop.client()
+        return loop.urgentClient()
                 .put(key.key, done, condition.ttl(options.resultTtl()))
                 .map(written -> OnceEntry.of(done));
     }

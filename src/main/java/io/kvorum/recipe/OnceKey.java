@@ -50,7 +50,7 @@ final class OnceKey extends LeasedKey {
     Future<PutResult> insert(Function<Value, Future<PutResult>> send) {
         return caller.claiming(super.insert(send))
                 .recover(failure -> is(failure, FailureCode.FORBIDDEN)
-                        ? read(null).compose(read -> Future.failedFuture(read.found() ? refusal(read) : failure))
+                        ? read().compose(read -> Future.failedFuture(read.found() ? refusal(read) : failure))
                         : Future.failedFuture(failure));
     }
 
@@ -66,7 +66,7 @@ final class OnceKey extends LeasedKey {
         // Of a burst of duplicates only the first writes, because concurrent conditional writes to one key slow each
         // other down.
         return caller.latestClaim()
-                .transform(ended -> read(null))
+                .transform(ended -> read())
                 .compose(read -> read.found() && !isOurs(read) ? refuse(read) : claimNow(read.etag(), ttl));
     }
 
@@ -78,7 +78,7 @@ final class OnceKey extends LeasedKey {
         // learn.
         return caller.claiming(super.claim(etag, ttl))
                 .recover(failure -> failure instanceof ConditionFailedException
-                        ? read(null).compose(this::refuse)
+                        ? read().compose(this::refuse)
                         : Future.failedFuture(failure));
     }
 

@@ -71,7 +71,7 @@ class FullQueueTest {
 
         Future<Void> started =
                 Future.future(done -> transport.outboxes().scheduler().soon(() -> {
-                    exchange.startInOutboxes(get, true);
+                    exchange.startInOutboxes(get, true, false);
                     done.complete();
                 }));
         await().until(started::isComplete);

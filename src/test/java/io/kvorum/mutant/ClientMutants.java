@@ -76,7 +76,7 @@ final class ClientMutants {
                     .in(
                             ACQUISITION,
                             "key.claim(etag, step.ttl())",
-                            "key.read(null).compose(any -> key.claim(any.etag(), step.ttl()))")
+                            "key.read().compose(any -> key.claim(any.etag(), step.ttl()))")
                     .caughtByTest(
                             WAITING + "#a_waiter_whose_reservation_has_expired_waits_for_the_next_holder", NO_CLIENT),
             Mutant.of("waiter-reserves-whole-lease", "A waiter that has vanished blocks the lock for its lease.")

@@ -33,6 +33,7 @@ public final class FailureLog {
     private KvClientException unknown;
     private Throwable handshake;
     private boolean foundQueueFull;
+    private boolean wasShed;
 
     public FailureLog(KvClientOptions options) {
         this.options = options;
@@ -64,6 +65,12 @@ public final class FailureLog {
         add(endpoint, fullQueue(endpoint));
     }
 
+    /** @param isOverload whether an overload has held the call up, and not a burst or an outage */
+    public void waitedTooLong(Endpoint endpoint, boolean isOverload) {
+        wasShed = isOverload;
+        add(endpoint, "The request was not sent: it waited too long for earlier calls to " + endpoint);
+    }
+
     private String fullQueue(Endpoint endpoint) {
         return "The client's request queue for " + endpoint + " is full (waitQueue is " + options.waitQueue() + ")";
     }
@@ -91,11 +98,11 @@ public final class FailureLog {
     public KvClientException summary(boolean inDoubt, String sentence, String requestId) {
         String all = troubles.isEmpty() ? sentence : sentences();
         if (!inDoubt) {
+            FailureCode code = wasShed ? FailureCode.OVERLOADED : FailureCode.UNAVAILABLE;
             return refusal != null
                     ? refusal
-                    : Exceptions.unavailable(Failure.of(FailureCode.UNAVAILABLE, all + advice())
-                            .from(requestId)
-                            .because(handshake));
+                    : Exceptions.unavailable(
+                            Failure.of(code, all + advice()).from(requestId).because(handshake));
         }
         if (unknown != null) {
             return unknown;
@@ -110,6 +117,9 @@ public final class FailureLog {
     }
 
     private String advice() {
+        if (wasShed) {
+            return ". Make fewer calls, or add capacity";
+        }
         if (!foundQueueFull) {
             return "";
         }

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeoutException;
  * One attempt of a {@link RetryingCall} at one endpoint. The attempt probes the endpoint if necessary, is sent alone or in a batch, and
  * reports to the call how it ended: with a response, sent but without a response, or unsent. A closed attempt ignores all further events.
  */
-final class CallAttempt implements Outbox.Call {
+final class CallAttempt implements Outbox.Call, Limiter.Call {
     /** 2 Mbit/s. The network can slow down after it was measured, and a hedge would then make both uploads late. */
     private static final int MAX_UNHEDGED_BYTES_PER_MILLI = 250;
 
@@ -46,7 +46,7 @@ final class CallAttempt implements Outbox.Call {
     /** How long the node may hold the request if it is a long poll or a waiting insert; otherwise 0. */
     final long heldMillis;
 
-    /** When the request was sent or, until then, when the attempt began. */
+    /** When the request was sent or, until then, when the attempt began or was admitted to the outbox. */
     long sinceNanos;
 
     /** How long the request may take to reach the node. */
@@ -75,6 +75,9 @@ final class CallAttempt implements Outbox.Call {
 
     /** Whether the request has a write without an id. Only closing its connection keeps it from undoing a later write. */
     private boolean lacksId;
+
+    /** Null unless the attempt has come to a {@link Limiter}. */
+    private Limiter.Ticket ticket;
 
     /** Set if the call has ended before its request, and cancelled when that ends too. */
     private Scheduler.Cancellable plannedAbort = () -> {};
@@ -119,12 +122,71 @@ final class CallAttempt implements Outbox.Call {
             return;
         }
         if (request() != null) {
-            transport.outboxes().add(endpoint, this);
+            enqueue();
         } else if (call.waitMillis == null && transport.pools().isFull(endpoint)) {
             queueFull();
         } else {
             sendAlone();
         }
+    }
+
+    private void enqueue() {
+        if (!call.isUrgent && transport.outboxes().isFull(endpoint)) {
+            queueFull();
+        } else if (transport.options().connections() == 1) {
+            // A limiter would change the order of the calls, and only one batch is in flight anyway.
+            transport.outboxes().add(endpoint, this);
+        } else {
+            ticket = transport.outboxes().limiter(endpoint, request()).ticketFor(this);
+            // A repeat finishes what has begun.
+            ticket.enter(call.isUrgent || call.lastSent != null);
+        }
+    }
+
+    @Override
+    public long elapsedMillis() {
+        return pending.elapsedMillis();
+    }
+
+    @Override
+    public long remainingMillis() {
+        return pending.remainingMillis();
+    }
+
+    @Override
+    public void admitted() {
+        sinceNanos = transport.nowNanos();
+        transport.outboxes().add(endpoint, this);
+    }
+
+    @Override
+    public void tooLate() {
+        if (!leaveForEndpointWithRoom()) {
+            logBacklog();
+            pending.failWithSummary("The request was not sent");
+        }
+    }
+
+    /** Whether a limiter holds the attempt back. No attempt of the call has been sent then. */
+    boolean isInBacklog() {
+        return ticket != null && ticket.isHeld();
+    }
+
+    /** Returns whether the call has moved on. In another backlog, it would only lose its place. */
+    boolean leaveForEndpointWithRoom() {
+        boolean hasRoom = call.routing.untried() > 0
+                && transport
+                        .outboxes()
+                        .limiter(call.routing.target(), request())
+                        .hasRoomFor(this);
+        if (hasRoom) {
+            skip("Skipped " + endpoint + " because earlier calls are waiting for it");
+        }
+        return hasRoom;
+    }
+
+    void logBacklog() {
+        pending.log().waitedTooLong(endpoint, ticket.isInOverload());
     }
 
     @Override
@@ -251,6 +313,9 @@ final class CallAttempt implements Outbox.Call {
     @Override
     public void answered(HttpCall.Answer answer) {
         plannedAbort.cancel();
+        if (open && ticket != null && answer.status() < 500) {
+            ticket.served();
+        }
         if (close()) {
             call.answered(this, answer);
         }
@@ -320,6 +385,9 @@ final class CallAttempt implements Outbox.Call {
         }
         open = false;
         tookMillis = ageMillis();
+        if (ticket != null) {
+            ticket.leave();
+        }
         return true;
     }
 }

@@ -190,8 +190,10 @@ public final class HttpTransport {
     /**
      * Sends a read or write of one key, which may share a batch with other calls. The result completes on the caller's
      * context.
+     *
+     * @param isUrgent whether the call passes those that wait for room
      */
-    public <T> Future<T> sendKeyRequest(KvRequest request, Function<HttpCall.Answer, T> reader) {
+    public <T> Future<T> sendKeyRequest(KvRequest request, boolean isUrgent, Function<HttpCall.Answer, T> reader) {
         boolean fitsBatch = batchContext != null
                 && BatchItems.fits(request)
                 && !(request.operation() == Operation.GET && readSizes.areLarge());
@@ -212,7 +214,7 @@ public final class HttpTransport {
                 .compose(now -> {
                     List<Endpoint> preferred = fitsBatch ? choice.inBatches(request, outboxes) : choice.byKey(request);
                     return new RetryingCall<>(this, call, outboxes.scheduler(), timeout, clientTimeout, null, preferred)
-                            .startInOutboxes(request, fitsBatch);
+                            .startInOutboxes(request, fitsBatch, isUrgent);
                 })
                 .onComplete(result -> {
                     runs.saw(result.result());

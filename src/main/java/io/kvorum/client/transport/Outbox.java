@@ -114,9 +114,6 @@ final class Outbox {
          */
         byte[] send(String requestId, int batchBytes, Runnable abandon);
 
-        /** Tells the attempt that it was not queued, because too many calls are already waiting. */
-        void queueFull();
-
         /** Tells the attempt that it is queued again, because its batch was rejected before any item was run. */
         void returned();
 
@@ -133,11 +130,11 @@ final class Outbox {
         this.endpoint = endpoint;
     }
 
+    boolean isFull() {
+        return first() != null && waiting.size() >= transport.options().waitQueue();
+    }
+
     void add(Call call) {
-        if (first() != null && waiting.size() >= transport.options().waitQueue()) {
-            call.queueFull();
-            return;
-        }
         waiting.add(call);
         if (underWay.isEmpty() && waiting.size() == 1 && !linger.isOn()) {
             flush();

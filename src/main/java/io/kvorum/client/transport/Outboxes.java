@@ -1,7 +1,9 @@
 package io.kvorum.client.transport;
 
 import io.kvorum.client.connection.Endpoint;
+import io.kvorum.client.protocol.KvRequest;
 import io.kvorum.port.Scheduler;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +18,11 @@ public final class Outboxes {
     private final Scheduler scheduler;
     private final Map<Endpoint, Outbox> byEndpoint = new LinkedHashMap<>();
     private final Linger linger;
+
+    /** Reads have limiters of their own, so that they never wait behind writes that hang. */
+    private final Map<Endpoint, Limiter> readLimiters = new HashMap<>();
+
+    private final Map<Endpoint, Limiter> writeLimiters = new HashMap<>();
 
     Outboxes(HttpTransport transport, Scheduler scheduler) {
         this.transport = transport;
@@ -40,6 +47,16 @@ public final class Outboxes {
         return scheduler;
     }
 
+    Limiter limiter(Endpoint endpoint, KvRequest request) {
+        return (request.operation().isWrite() ? writeLimiters : readLimiters)
+                .computeIfAbsent(endpoint, first -> new Limiter(transport.options(), scheduler, transport::nowNanos));
+    }
+
+    boolean isFull(Endpoint endpoint) {
+        Outbox outbox = byEndpoint.get(endpoint);
+        return outbox != null && outbox.isFull();
+    }
+
     void add(Endpoint endpoint, Outbox.Call call) {
         byEndpoint
                 .computeIfAbsent(endpoint, first -> new Outbox(transport, scheduler, linger, endpoint))
@@ -49,6 +66,8 @@ public final class Outboxes {
 
     /** Drops the outboxes of the other endpoints, unless they still hold calls. */
     void retain(Set<Endpoint> inUse) {
+        readLimiters.keySet().retainAll(inUse);
+        writeLimiters.keySet().retainAll(inUse);
         byEndpoint
                 .entrySet()
                 .removeIf(entry ->

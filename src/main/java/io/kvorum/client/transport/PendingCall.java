@@ -124,7 +124,9 @@ final class PendingCall<T> {
             return;
         }
         for (CallAttempt attempt : attempts) {
-            if (attempt.open) {
+            if (attempt.isInBacklog()) {
+                attempt.logBacklog();
+            } else if (attempt.open) {
                 log().add(attempt.endpoint, "No response from " + attempt.endpoint + limit);
                 attempt.ranOutOfTime();
             }

@@ -74,6 +74,9 @@ public final class RetryingCall<T> {
 
     boolean fitsBatch;
 
+    /** Whether the call finishes what has begun, so that no {@link Limiter} holds it back. */
+    boolean isUrgent;
+
     /** The attempt that is being reviewed, or whose failure is being retried. It may not have been sent yet. */
     CallAttempt latest;
 
@@ -119,7 +122,8 @@ public final class RetryingCall<T> {
     }
 
     /** Starts a call whose attempts may share batches with other calls. Must be called on the context of the outboxes. */
-    public Future<T> startInOutboxes(KvRequest request, boolean fits) {
+    public Future<T> startInOutboxes(KvRequest request, boolean fits, boolean urgent) {
+        isUrgent = urgent;
         fitsBatch = fits;
         keyRequest = request;
         start();
@@ -212,6 +216,8 @@ public final class RetryingCall<T> {
         if (attempt.abandon == null) {
             if (isBetter && (routing.untried() > 0 || routing.isWorthAnotherRound(lastSent))) {
                 attempt.skip("Skipped " + attempt.endpoint + " because the node is unhealthy");
+            } else if (age >= attempt.share && attempt.isInBacklog()) {
+                attempt.leaveForEndpointWithRoom();
             } else if (age >= attempt.share && routing.untried() > 0) {
                 attempt.failed(new IOException("timed out after " + attempt.share + " ms waiting for a connection"));
             }
@@ -354,7 +360,7 @@ public final class RetryingCall<T> {
         attempt.stats.limited(limitMillis, transport.nowNanos());
         attempt.unsend();
         if (!acceptEarlier()) {
-            latest.open = false;
+            latest.close();
             latest = attempt;
             beginWhenDue(attempt.endpoint);
         }
@@ -421,7 +427,7 @@ public final class RetryingCall<T> {
         }
         pending.log().add(failure);
         // Drop a hedge that has not been sent yet, because it was planned before this failure was known.
-        latest.open = false;
+        latest.close();
         latest = attempt;
         if (next == Next.RESEND) {
             if (waitMillis == null) {

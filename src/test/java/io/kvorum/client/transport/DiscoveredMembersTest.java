@@ -90,7 +90,7 @@ class DiscoveredMembersTest {
     private void readKeys() {
         assertThat(IntStream.range(0, 60)
                         .mapToObj(i -> KvRequest.get("key" + i, GetOptions.DEFAULT))
-                        .map(get -> await(transport.sendKeyRequest(get, HttpCall.Answer::status))))
+                        .map(get -> await(transport.sendKeyRequest(get, false, HttpCall.Answer::status))))
                 .containsOnly(404);
     }
 

@@ -62,8 +62,10 @@ class SecuredDiscoveryTest {
 
             assertThat(transport.endpoints().all()).allMatch(Endpoint::ssl);
             KvRequest get = KvRequest.get("shop/key", GetOptions.DEFAULT);
-            patiently.until(() ->
-                    await(transport.sendKeyRequest(get, HttpCall.Answer::status).otherwise(0)) == 404);
+            patiently.until(() -> await(transport
+                            .sendKeyRequest(get, false, HttpCall.Answer::status)
+                            .otherwise(0))
+                    == 404);
             await(transport.close());
         }
     }

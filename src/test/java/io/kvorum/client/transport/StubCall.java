@@ -35,9 +35,6 @@ record StubCall(KvRequest request, Supplier<Future<HttpCall.Answer>> alone) impl
     }
 
     @Override
-    public void queueFull() {}
-
-    @Override
     public void returned() {}
 
     @Override

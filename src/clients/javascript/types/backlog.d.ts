@@ -1,0 +1,24 @@
+export class Backlog {
+    /** The moving average of the time that calls have taken. */
+    latency: number;
+    /**
+     * @param {number} took
+     * @param {number} latencyBefore the latency when the call was sent
+     */
+    recordServed(took: number, latencyBefore: number): void;
+    /** @param {number} time when a call was served while others waited for room */
+    recordMove(time: number): void;
+    /**
+     * A call that left at its last moment would waste a node's work, and end in doubt.
+     * @param {number} joinedAt
+     * @param {number} left what remains of its timeout
+     */
+    isTooLate(joinedAt: number, left: number): boolean;
+    /**
+     * Whether a call is held up by an overload, and not by a burst or an outage.
+     * @param {number} joinedAt
+     * @param {number} time
+     */
+    isOverload(joinedAt: number, time: number): boolean;
+    #private;
+}
