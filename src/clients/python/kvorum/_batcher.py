@@ -175,7 +175,7 @@ class Batcher:
 
     def _refuse_late_requests(self) -> None:
         """Looks as far into the queue as the next batch can. The caller holds the mutex."""
-        late = []
+        late: list[Submission] = []
         for position, submission in enumerate(self._waiting):
             if position - len(late) > _LOOKAHEAD:
                 break
