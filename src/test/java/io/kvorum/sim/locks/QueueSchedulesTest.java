@@ -254,6 +254,17 @@ class QueueSchedulesTest {
         assertThat(second.isComplete()).isFalse();
     }
 
+    @Test
+    void a_read_just_before_the_expiry_does_not_delay_the_waiter() {
+        granted(client(() -> nodes.get(0), Style.QUEUES, 900).acquire(0), STEP_MILLIS);
+        Future<Grant> waiter = waits(client(0));
+        advance(900 - STEP_MILLIS - 10);
+
+        client(0).read();
+
+        granted(waiter, STEP_MILLIS);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"killed", "frozen", "stopped", "drained"})
     void the_loss_of_the_home_fails_no_wait_and_keeps_the_order(String loss) {
