@@ -43,7 +43,8 @@ def _is_timeout_of(cancellation: BaseException, error: BaseException) -> bool:
     if not isinstance(error, TimeoutError):
         return False
     modules = [frame.f_globals.get("__name__", "") for frame, _ in walk_tb(error.__traceback__)]
-    return cancellation is error.__cause__ or any(name.startswith("anyio.") for name in modules[-1:])
+    is_from_anyio = any(name.startswith("anyio.") for name in modules[-1:])
+    return cancellation is error.__cause__ or is_from_anyio
 
 
 def _members(error: BaseException) -> Sequence[BaseException]:

@@ -64,7 +64,9 @@ class FinishedRequestsTest {
             useKeys(http, overHttp, "http:", KEYS);
             useKeys(bus, overBus, "bus:", KEYS);
 
-            long stored = 2L * KEYS * STORED_VALUES * NODES * VALUE_BYTES;
+            // Only the takes over HTTP have ids. Their receipts hold the values in Base64.
+            long receipts = 4L * KEYS * NODES * VALUE_BYTES / 3;
+            long stored = 2L * KEYS * STORED_VALUES * NODES * VALUE_BYTES + receipts;
             // The slowest replica may still be working on the last calls.
             Awaitility.await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> assertThat(liveHeapBytes() - before)
                     .isBetween(stored / 2, stored + ALLOWED_BYTES));

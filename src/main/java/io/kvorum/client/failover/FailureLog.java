@@ -65,7 +65,7 @@ public final class FailureLog {
         add(endpoint, fullQueue(endpoint));
     }
 
-    /** @param isOverload whether an overload has held the call up, and not a burst or an outage */
+    /** Notes an unsent call. {@code isOverload} says that an overload has held it up, and not a burst or an outage. */
     public void waitedTooLong(Endpoint endpoint, boolean isOverload) {
         wasShed = isOverload;
         add(endpoint, "The request was not sent: it waited too long for earlier calls to " + endpoint);
