@@ -2740,6 +2740,14 @@ var Backlog = class {
     this.#movedAt = time;
   }
   /**
+   * A call was served while none waited. The backlog ends if that was so ever since the call was sent.
+   * In an overload, refusals may empty the queue too, but not for a whole round trip.
+   * @param {number} sentAt
+   */
+  recordEmpty(sentAt) {
+    if (sentAt >= this.#movedAt) this.#movedAt = -Infinity;
+  }
+  /**
    * A call that left at its last moment would waste a node's work, and end in doubt.
    * @param {number} joinedAt
    * @param {number} left what remains of its timeout
@@ -2934,6 +2942,7 @@ var Outbox = class {
     this.servedAt = now();
     this.#backlog.recordServed(this.servedAt - sentAt, latencyBefore);
     if (this.#isBacklogged) this.#backlog.recordMove(this.servedAt);
+    else this.#backlog.recordEmpty(sentAt);
     if (this.servedAt - sentAt < TARGET_LATENCY) {
       this.#callLimit = Math.min(MAX_CALLS_IN_FLIGHT, this.#callLimit + 1);
     } else {

@@ -12,14 +12,16 @@ import { connect, mock, problem, stopClock, until } from './support.js';
 /** @type {{ cases: Record<string, Json> }} */
 const { cases } = JSON.parse(readFileSync(new URL('../../backlog-cases.json', import.meta.url), 'utf8'));
 
-for (const [name, { rounds, pause = 0, joinedAt, left, tooLate, overload }] of Object.entries(cases)) {
+for (const [name, { rounds, pause = 0, emptyAt, sentAt, joinedAt, left, tooLate, overload }] of Object.entries(cases)) {
   test(name, () => {
     const backlog = new Backlog();
     let time = 0;
     for (const took of rounds) {
       const { latency } = backlog;
       for (let call = 0; call < 64; call++) backlog.recordServed(took, latency);
-      backlog.recordMove((time += took));
+      time += took;
+      if (time === emptyAt) backlog.recordEmpty(sentAt);
+      else backlog.recordMove(time);
     }
     assert.deepEqual([backlog.isTooLate(joinedAt, left), backlog.isOverload(joinedAt, time + pause)], [tooLate, overload]);
   });
@@ -37,6 +39,13 @@ test('a call with less than twice the latency left is not sent', async (t) => {
   const results = await Promise.allSettled(Array.from({ length: 40 }, (_, key) => kv.put(`k${key}`, 1)));
   // The thirtieth would have one second left. A request that seems overdue makes the estimate longer.
   assert(node.items.length > 20 && node.items.length < 30);
+  assert.equal(Object(results[29]).reason.code, 'unavailable');
+});
+
+test('awaited bursts are no overload', async (t) => {
+  const kv = connect(t, [await slowNode(t)], { connections: 1, timeout: 30_000 });
+  await Promise.all(Array.from({ length: 10 }, (_, key) => kv.put(`k${key}`, 1)));
+  const results = await Promise.allSettled(Array.from({ length: 40 }, (_, key) => kv.put(`k${key}`, 1)));
   assert.equal(Object(results[29]).reason.code, 'unavailable');
 });
 

@@ -9,6 +9,12 @@ export class Backlog {
     /** @param {number} time when a call was served while others waited for room */
     recordMove(time: number): void;
     /**
+     * A call was served while none waited. The backlog ends if that was so ever since the call was sent.
+     * In an overload, refusals may empty the queue too, but not for a whole round trip.
+     * @param {number} sentAt
+     */
+    recordEmpty(sentAt: number): void;
+    /**
      * A call that left at its last moment would waste a node's work, and end in doubt.
      * @param {number} joinedAt
      * @param {number} left what remains of its timeout

@@ -29,6 +29,14 @@ class Backlog:
             self._began_at = time
         self._moved_at = time
 
+    def record_empty(self, sent_at: float) -> None:
+        """A request was served while none waited. The backlog ends if that was so since `sent_at`.
+
+        In an overload, refusals may empty the queue too, but not for a whole round trip.
+        """
+        if sent_at >= self._moved_at:
+            self._moved_at = -math.inf
+
     def is_too_late(self, joined_at: float, left: float) -> bool:
         """A request that left at its last moment would waste a node's work, and end in doubt."""
         return self._moved_at > joined_at and left < 2 * self._lasting_latency

@@ -170,6 +170,8 @@ class Batcher:
             self._adjust_item_limit(call, latency=latency)
             for _ in filter(Request.was_served, call.requests):
                 self._backlog.record_served(latency, latency_before)
+                if not self._has_backlog:
+                    self._backlog.record_empty(started_at)
         finally:
             self._finish(call)
 

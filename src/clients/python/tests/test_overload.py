@@ -41,7 +41,10 @@ def test_a_waiting_request_is_judged_as_in_the_table(case: Json) -> None:
         for _ in range(64):
             backlog.record_served(millis / 1000, latency_before)
         time += millis / 1000
-        backlog.record_move(time)
+        if round(time * 1000) == case.get("emptyAt"):
+            backlog.record_empty(case["sentAt"] / 1000)
+        else:
+            backlog.record_move(time)
     joined_at = case["joinedAt"] / 1000
     assert backlog.is_too_late(joined_at, case["left"] / 1000) == case["tooLate"]
     assert backlog.is_overload(joined_at, time + case.get("pause", 0) / 1000) == case["overload"]
@@ -60,6 +63,19 @@ def test_a_request_with_less_than_twice_the_latency_left_is_not_sent(
     # The thirtieth would have one second left. A request that seems overdue raises the estimate.
     assert 20 < len(node.items) < 30
     assert [type(result) for result in results[29:]] == [UnavailableError] * 11
+
+
+def test_awaited_bursts_are_no_overload(mock: Mock, clock: Clock) -> None:
+    async def bursts() -> object:
+        async with AsyncKvorum(node.url, connections=1, timeout=15) as kv:
+            await asyncio.gather(*[kv.put(f"k{number}", 1) for number in range(10)])
+            puts = [kv.put(f"k{number}", 1) for number in range(40)]
+            return (await asyncio.gather(*puts, return_exceptions=True))[-1]
+
+    node = mock(lambda: clock.take(0.5))
+    error = asyncio.run(bursts())
+    assert isinstance(error, UnavailableError)
+    assert error.code == "unavailable"
 
 
 def test_once_gives_up_in_a_lasting_backlog(mock: Mock, clock: Clock) -> None:

@@ -37,6 +37,16 @@ final class Backlog {
         movedAt = (double) now;
     }
 
+    /**
+     * Records that a call was served while none waited. The backlog ends if that was so ever since the call was sent. In an
+     * overload, refusals may empty the queue too, but not for a whole round trip.
+     */
+    void recordEmpty(long sentAt) {
+        if (sentAt >= movedAt) {
+            movedAt = Double.NEGATIVE_INFINITY;
+        }
+    }
+
     /** A call that left at its last moment would waste a node's work, and end in doubt. */
     boolean isTooLate(long joinedAt, long left) {
         return movedAt > joinedAt && left < 2 * lastingLatency;

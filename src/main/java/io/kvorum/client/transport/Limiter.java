@@ -140,7 +140,9 @@ final class Limiter {
             backlog.recordServed(now - admittedAt, latencyBefore);
             limit.recordServed(
                     call.request().needsRound(), now - admittedAt, inFlightBefore, inFlight, !held.isEmpty());
-            if (!held.isEmpty()) {
+            if (held.isEmpty()) {
+                backlog.recordEmpty(admittedAt);
+            } else {
                 backlog.recordMove(now);
             }
         }

@@ -30,7 +30,11 @@ class BacklogTest {
                 backlog.recordServed(took, latencyBefore);
             }
             now += took;
-            backlog.recordMove(now);
+            if (now == example.getLong("emptyAt", -1L)) {
+                backlog.recordEmpty(example.getLong("sentAt"));
+            } else {
+                backlog.recordMove(now);
+            }
         }
         long joinedAt = example.getLong("joinedAt");
 

@@ -148,6 +148,18 @@ class LimiterTest {
     }
 
     @Test
+    void awaited_bursts_are_no_overload() {
+        delayMillis = 450;
+        for (int wave = 0; wave < 5; wave++) {
+            Call last = burst(5000).get(4999);
+            while (last.outcome == null) {
+                assertThat(last.ticket.isInOverload()).isFalse();
+                time.advance(10);
+            }
+        }
+    }
+
+    @Test
     void an_urgent_call_passes_the_backlog() {
         capacity = 200;
         offer(800, 5);
