@@ -30,6 +30,9 @@ final class BatchAnswer implements BatchExecution.Transport {
     /** In unordered mode, how long a result waits for others to be sent with it. */
     private static final long GATHER_MILLIS = 5;
 
+    /** How often a batch that waits for memory looks again. All event loops release it, and none reports that. */
+    private static final long MEMORY_CHECK_MILLIS = 100;
+
     private static final byte[] OPEN = {'['};
     private static final byte[] NEXT = {',', '\n'};
     private static final byte[] CLOSE = {']', '\n'};
@@ -54,8 +57,7 @@ final class BatchAnswer implements BatchExecution.Transport {
     private final Promise<Answer> answer = Promise.promise();
     private final BodyMemory memory;
     private final ResponseBuffer ready;
-    /** The scheduler for unordered mode; null if results keep the order of the items. */
-    private Scheduler scheduler;
+    private final Scheduler scheduler;
 
     /** The timer that sends the gathered results in unordered mode; null while none are being gathered. */
     private Scheduler.Cancellable gathering;
@@ -67,6 +69,8 @@ final class BatchAnswer implements BatchExecution.Transport {
     /** No item starts before this has completed. */
     private Future<Void> released = Future.succeededFuture();
 
+    private boolean keepsOrder = true;
+    private boolean awaitsMemory;
     private boolean isBackground;
     private boolean begun;
     private boolean closed;
@@ -80,7 +84,12 @@ final class BatchAnswer implements BatchExecution.Transport {
      * @param type the response's media type: JSON puts the results in an array, and NDJSON and the
      *     {@link DetachedForm} put each on its own line
      */
-    BatchAnswer(Function<BatchExecution.Transport, BatchExecution> batch, String type, BodyMemory memory) {
+    BatchAnswer(
+            Function<BatchExecution.Transport, BatchExecution> batch,
+            String type,
+            BodyMemory memory,
+            Scheduler scheduler) {
+        this.scheduler = scheduler;
         this.memory = memory;
         this.ready = new ResponseBuffer(memory);
         this.array = type.equals(MediaType.JSON_NAME);
@@ -89,8 +98,8 @@ final class BatchAnswer implements BatchExecution.Transport {
     }
 
     /** Switches to unordered mode, in which no result waits for a slower item. Call it before {@link #run}. */
-    void answerInAnyOrder(Scheduler loop) {
-        scheduler = loop;
+    void answerInAnyOrder() {
+        keepsOrder = false;
     }
 
     /** Makes the batch part of a bulk load, whose first item waits for the release. Call it before {@link #run}. */
@@ -106,7 +115,7 @@ final class BatchAnswer implements BatchExecution.Transport {
 
     @Override
     public boolean keepsOrder() {
-        return scheduler == null;
+        return keepsOrder;
     }
 
     @Override
@@ -148,10 +157,27 @@ final class BatchAnswer implements BatchExecution.Transport {
         return item;
     }
 
+    /** If only scarce memory denies room, the batch is advanced again later. Its client may still be sending, and not read. */
     @Override
     public boolean hasRoom() {
-        return released.isComplete()
-                && (ready.size() < SHORT_BYTES || (ready.size() < MAX_BYTES && !memory.isScarce()));
+        if (!released.isComplete() || ready.size() >= MAX_BYTES) {
+            return false;
+        }
+        if (ready.size() < SHORT_BYTES || !memory.isScarce()) {
+            return true;
+        }
+        awaitMemory();
+        return false;
+    }
+
+    private void awaitMemory() {
+        if (!awaitsMemory) {
+            awaitsMemory = true;
+            scheduler.after(MEMORY_CHECK_MILLIS, () -> {
+                awaitsMemory = false;
+                advance();
+            });
+        }
     }
 
     /** Appends a result. Each result gets its own line, even in an array, because a person may read the response. */

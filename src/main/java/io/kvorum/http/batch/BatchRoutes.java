@@ -145,9 +145,10 @@ public final class BatchRoutes {
         BatchAnswer answer = new BatchAnswer(
                 transport -> gateway.batch(new HttpSender(exchange), others, exchange.requestId(), transport),
                 type,
-                gateway.bodies());
+                gateway.bodies(),
+                scheduler);
         if (allowsAnyOrder(exchange)) {
-            answer.answerInAnyOrder(scheduler);
+            answer.answerInAnyOrder();
             exchange.putHeader(WatchRoutes.BUFFERING, "no");
         }
         if (Boolean.parseBoolean(exchange.header(BACKGROUND))) {

@@ -20,13 +20,12 @@ import io.kvorum.port.Scheduler;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.runtime.SystemClock;
 import io.kvorum.testing.Configs;
+import io.kvorum.testing.VirtualTime;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -40,11 +39,9 @@ class BatchAnswerTest {
     private static final String LARGE_VALUE = "x".repeat(100_000);
 
     private final List<Promise<Object>> asked = new ArrayList<>();
-    private final Queue<Runnable> later = new ArrayDeque<>();
-    private final Scheduler scheduler = (delayMillis, task) -> {
-        later.add(task);
-        return () -> later.remove(task);
-    };
+    private final VirtualTime time = new VirtualTime();
+    /** Defers even the tasks that are due soon, because a batch yields the loop with them. */
+    private final Scheduler scheduler = time.scheduler()::after;
     /** What bodies and large answers may take. */
     private static final long BODY_BYTES = 1_000_000_000;
 
@@ -105,13 +102,12 @@ class BatchAnswerTest {
         return new BatchAnswer(
                 transport -> gateway.batch(Sender.TRUSTED, operation -> RequestOptions.NONE, "id", transport),
                 MediaType.NDJSON_NAME,
-                admission.bodies());
+                admission.bodies(),
+                scheduler);
     }
 
     private void runAllLater() {
-        while (!later.isEmpty()) {
-            later.remove().run();
-        }
+        time.advance(10);
     }
 
     @Test
@@ -151,7 +147,7 @@ class BatchAnswerTest {
     @Test
     void in_any_order_an_answer_waits_for_a_moment_and_not_for_a_slower_item() {
         BatchAnswer batch = batch();
-        batch.answerInAnyOrder(scheduler);
+        batch.answerInAnyOrder();
         Future<Answer> answer = batch.run(new Reads(3));
         asked.get(2).complete(value("k2"));
         assertThat(answer.isComplete()).isFalse();
@@ -166,7 +162,7 @@ class BatchAnswerTest {
         asked.get(0).complete(value("k0"));
         assertThat(new String(rest.result(), UTF_8).lines().map(line -> line.substring(0, 10)))
                 .containsExactly("{\"item\":2,", "{\"item\":1,");
-        assertThat(later).isEmpty();
+        assertThat(time.pendingTimers()).isZero();
         assertThat(admission.requests()).isOne();
     }
 
@@ -256,7 +252,7 @@ class BatchAnswerTest {
     void a_slow_reader_gets_every_large_value_while_the_node_holds_only_a_few(boolean isOrdered) {
         BatchAnswer batch = batch();
         if (!isOrdered) {
-            batch.answerInAnyOrder(scheduler);
+            batch.answerInAnyOrder();
         }
         Answer answer = readLargeValues(batch).result();
         assertThat(admission.requests()).isLessThan(3);
@@ -290,6 +286,24 @@ class BatchAnswerTest {
         assertThat(heldValues()).isZero();
         assertThat(admission.requests()).isOne();
         assertThat(asked).hasSize(reads);
+    }
+
+    @Test
+    void a_batch_whose_client_does_not_read_yet_goes_on_when_memory_is_no_longer_scarce() {
+        answering = true;
+        BatchAnswer batch = batch();
+        admission.bodies().reserve(BODY_BYTES / 2);
+        Reads reads = new Reads(1_000);
+        batch.run(reads);
+        time.advance(1_000);
+        assertThat(reads.taken).isLessThan(256);
+        assertThat(time.pendingTimers()).isOne();
+
+        admission.bodies().release(BODY_BYTES / 2);
+        time.advance(100);
+
+        assertThat(reads.taken).isEqualTo(1_000);
+        assertThat(time.pendingTimers()).isZero();
     }
 
     @Test
