@@ -44,7 +44,7 @@ public final class BatchExecution {
     /** The maximum total size of the pending items' values and responses. A single item may exceed it. */
     private static final long MAX_BYTES = 4L << 20;
 
-    /** The same while memory is scarce. Small results still fit, and so are read only once. */
+    /** The same for responses alone while memory is scarce. Small results still fit, and so are read only once. */
     private static final long MAX_BYTES_IF_SCARCE = 256 * 1024;
 
     /** The decay of the expected response size: each response lowers it by one part in this many. */
@@ -72,6 +72,8 @@ public final class BatchExecution {
     private int unanswered;
     /** The memory accounted to all pending items. */
     private long bytes;
+    /** The part of it that the values of writes take. Holding these back would cost fsyncs, and free little. */
+    private long bytesOfWrites;
     /** The expected size of a response, estimated from recent responses. */
     private long expected;
 
@@ -131,6 +133,9 @@ public final class BatchExecution {
         private boolean isDropped;
 
         private long bytes;
+        /** The size of the value that it writes. */
+        private int valueBytes;
+
         private ItemAnswer answer;
         /** Null unless the item failed. */
         private KvorumException problem;
@@ -234,8 +239,8 @@ public final class BatchExecution {
     }
 
     private boolean fits(long wanted) {
-        return wanted < MAX_BYTES_IF_SCARCE
-                || (wanted < MAX_BYTES && !admission.bodies().isScarce());
+        boolean responsesAreSmall = wanted - bytesOfWrites < MAX_BYTES_IF_SCARCE;
+        return wanted < MAX_BYTES && (responsesAreSmall || !admission.bodies().isScarce());
     }
 
     private void leave() {
@@ -262,7 +267,9 @@ public final class BatchExecution {
             return;
         }
         place.abandonment = sender.abandonment(place.request.timeoutMillis());
-        keep(place, Math.max(expected, valueBytes(place.request)));
+        place.valueBytes = valueBytes(place.request);
+        bytesOfWrites += place.valueBytes;
+        keep(place, Math.max(expected, place.valueBytes));
         Place before = lastOfKey.put(place.request.key(), place);
         if (before == null) {
             giveTurn(place);
@@ -327,7 +334,7 @@ public final class BatchExecution {
         try {
             requireWanted();
             answer = admission.throttle(
-                    valueBytes(request),
+                    place.valueBytes,
                     request.timeoutMillis(),
                     () -> sender.asCaller(caller -> requests.executeWithStatus(
                             caller, request, place.abandonment, sender.waits(), transport.detachesValues())));
@@ -387,6 +394,7 @@ public final class BatchExecution {
         place.answer = kept(place, answer);
         waitingBytes += place.answer.length();
         sender.itemEnded(outcome(place));
+        bytesOfWrites -= place.valueBytes;
         keep(place, place.answer.length());
         expected = Math.max(answer.length(), expected - expected / FADING);
         if (!transport.keepsOrder()) {

@@ -307,6 +307,27 @@ class BatchAnswerTest {
     }
 
     @Test
+    void scarce_memory_does_not_hold_back_writes() {
+        BatchAnswer batch = batch();
+        admission.bodies().reserve(BODY_BYTES / 2 + 1);
+
+        batch.run(new BatchSource() {
+            @Override
+            public BatchItem next() {
+                JsonObject put = JsonObject.of("key", "k" + asked.size(), "value", VALUE.repeat(10));
+                return BatchItem.of(put.encode().getBytes(UTF_8));
+            }
+
+            @Override
+            public boolean isOver() {
+                return false;
+            }
+        });
+
+        assertThat(asked).hasSize(256);
+    }
+
+    @Test
     void with_enough_memory_no_value_is_read_twice_and_unsent_results_count() {
         Future<Answer> answer = batch().run(new Reads(100));
         for (int i = 99; i >= 0; i--) {
