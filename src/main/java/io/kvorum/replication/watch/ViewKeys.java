@@ -42,6 +42,8 @@ final class ViewKeys {
     private long changes;
     private long floor;
     private long bytes;
+    /** The part of {@link #bytes} that cached values take. */
+    private long cachedBytes;
     /** The latest {@link ViewKey#aheadAt} of all released keys. Any new key may be one of those keys. */
     private long releasedAheadAt;
 
@@ -68,6 +70,10 @@ final class ViewKeys {
 
     long bytes() {
         return bytes;
+    }
+
+    long cachedBytes() {
+        return cachedBytes;
     }
 
     /** The view's state of the key; null if it has none. */
@@ -176,6 +182,7 @@ final class ViewKeys {
     private void cache(ViewKey key, Versioned shown) {
         key.putWithValues = new Put(new ListEntry(key.key, key.put.entry().values(), shown), key.put.etag());
         cached.add(key);
+        cachedBytes += valueBytes(key);
         count(valueBytes(key));
     }
 
@@ -206,6 +213,7 @@ final class ViewKeys {
     private void uncache(ViewKey key) {
         if (key.putWithValues != null) {
             cached.remove(key);
+            cachedBytes -= valueBytes(key);
             count(-valueBytes(key));
             key.putWithValues = null;
         }

@@ -5,6 +5,7 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.storage.journal.KeyFilter;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /** Tracks the estimated heap usage of all views of a node. */
 final class WatchMemory {
@@ -78,10 +79,12 @@ final class WatchMemory {
     /**
      * Refuses a view that has lately lacked room, and still does. Its clients retry, and would otherwise load it again and
      * again. They would also take that for progress, and never time out.
+     *
+     * @param neededBytes supplies the memory that the other views cannot give up
      */
-    void requireRoom(KeyFilter filter) {
+    void requireRoom(KeyFilter filter, LongSupplier neededBytes) {
         Refusal last = crowdedOut.get(filter);
-        if (last != null && bytes + last.viewBytes() > maxBytes) {
+        if (last != null && neededBytes.getAsLong() + last.viewBytes() > maxBytes) {
             throw noRoom(filter);
         }
     }

@@ -100,7 +100,7 @@ public final class Watches implements Subsystem, TopologyListener {
         WatchId since = request.since() == null ? null : WatchId.decode(request.since(), filter);
         View view = views.get(filter);
         if (view == null) {
-            context.memory().requireRoom(filter);
+            context.memory().requireRoom(filter, this::neededBytes);
             view = new View(filter, context, feeds, this::closed);
             views.put(filter, view);
         }
@@ -236,6 +236,14 @@ public final class Watches implements Subsystem, TopologyListener {
                     .collect(Collectors.toSet());
             context.scheduler().after(1, () -> shed(running));
         }
+    }
+
+    /** The memory in use, without the unused views and cached values, which {@link #shed} drops first. */
+    private long neededBytes() {
+        return views.values().stream()
+                .filter(view -> !unused.containsKey(view))
+                .mapToLong(view -> view.bytes() - view.keys().cachedBytes())
+                .sum();
     }
 
     /** Frees memory, starting with what is cheapest to lose. */

@@ -484,7 +484,21 @@ class WatchSchedulesTest {
         assertThat(script.cluster().calls("sweep")).as("no second load").isEqualTo(sweeps);
 
         running.disconnect();
-        script.advance(61_000);
+        script.advance(STEP_MILLIS);
+        assertThat(script.connect(newcomer, 1)).endsWith("synced");
+    }
+
+    @Test
+    void cached_values_do_not_keep_a_refused_watch_out() {
+        WatchScript script = WatchScript.shortOfMemory();
+        SimFollower running = followMostOfTheMemory(script, 6);
+        SimFollower newcomer = script.newFollower(new WatchRequest("b/", false, true, false, null));
+        newcomer.connect(script.node(1));
+        script.await("the refusal", () -> !newcomer.isConnected());
+        running.disconnect();
+        IntStream.range(0, 3).forEach(i -> script.writeAll(1, "c/" + i, PUT));
+        script.connect(script.newFollower(new WatchRequest("c/", false, true, true, null)), 1);
+
         assertThat(script.connect(newcomer, 1)).endsWith("synced");
     }
 
