@@ -267,14 +267,17 @@ public final class Watches implements Subsystem, TopologyListener {
     }
 
     /**
-     * The view to close: one that is too large by itself, or else the largest that is still loading, or else the youngest.
+     * The view to close: the largest that is still loading, or else one that is too large by itself, or else the youngest.
      * So no view ends for one that came after it.
      */
     private View toRefuse(Set<View> running) {
         List<View> all = allViews();
         return all.stream()
-                .filter(view -> !running.contains(view) || context.memory().isTooLarge(view.bytes()))
+                .filter(view -> !running.contains(view))
                 .max(Comparator.comparingLong(View::bytes))
+                .or(() -> all.stream()
+                        .filter(view -> context.memory().isTooLarge(view.bytes()))
+                        .findFirst())
                 .orElse(all.get(all.size() - 1));
     }
 

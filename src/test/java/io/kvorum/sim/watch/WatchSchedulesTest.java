@@ -503,6 +503,20 @@ class WatchSchedulesTest {
     }
 
     @Test
+    void new_watch_never_ends_a_running_one_that_takes_nearly_all_memory() {
+        WatchScript script = WatchScript.shortOfMemory();
+        IntStream.range(0, 14).forEach(i -> script.writeAll(1, PREFIX + i, PUT));
+        SimFollower running = script.follow(1);
+        SimFollower newcomer = script.newFollower(new WatchRequest("b/", false, true, false, null));
+
+        newcomer.connect(script.node(1));
+        script.advance(STEP_MILLIS);
+
+        assertThat(running.isConnected()).isTrue();
+        assertThat(newcomer.lastFailure()).contains(FailureCode.TOO_MANY_FOLLOWERS);
+    }
+
+    @Test
     void watch_that_grows_outlasts_a_later_one() {
         WatchScript script = WatchScript.shortOfMemory();
         SimFollower older = followMostOfTheMemory(script, 1);
