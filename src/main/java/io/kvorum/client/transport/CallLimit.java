@@ -51,14 +51,15 @@ final class CallLimit {
     void recordServed(boolean needsRound, long tookMillis, int inFlightBefore, int inFlight, boolean isBinding) {
         Baseline baseline = needsRound ? rounds : plain;
         baseline.fastestMillis = Math.min(baseline.fastestMillis, tookMillis);
-        if (inFlightBefore < min) {
+        boolean isLightLoad = inFlightBefore < min;
+        if (isLightLoad) {
             baseline.lightMillis = Math.min(tookMillis, MAX_LIGHT_MILLIS);
         }
         long targetMillis = Math.max(baseline.fastestMillis, baseline.lightMillis) + TARGET_DELAY_MILLIS;
         // By Little's law, this many calls would take the target. A limit that went past it would swing, and mislead
         // the backlog.
         long fitting = (inFlightBefore + 1) * targetMillis / Math.max(1, tookMillis);
-        if (tookMillis >= targetMillis && limit > Math.max(min, fitting)) {
+        if (!isLightLoad && tookMillis >= targetMillis && limit > Math.max(min, fitting)) {
             limit = Math.max(min, Math.min(limit, inFlight) - 1);
         } else if (tookMillis < targetMillis && limit < max && (limit < fitting || !isBinding)) {
             limit++;

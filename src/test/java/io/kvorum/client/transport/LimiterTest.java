@@ -204,6 +204,15 @@ class LimiterTest {
     }
 
     @Test
+    void one_slow_call_of_a_quiet_client_holds_back_no_burst() {
+        offer(100, 1);
+        delayMillis = 1500;
+        assertThat(count(burst(1), Outcome.SERVED)).isOne();
+
+        assertThat(burst(2048)).allMatch(call -> call.heldMillis == 0);
+    }
+
+    @Test
     void no_call_is_held_on_a_very_long_link() {
         delayMillis = 1500;
 
