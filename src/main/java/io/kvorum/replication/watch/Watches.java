@@ -100,7 +100,7 @@ public final class Watches implements Subsystem, TopologyListener {
         WatchId since = request.since() == null ? null : WatchId.decode(request.since(), filter);
         View view = views.get(filter);
         if (view == null) {
-            context.memory().requireRoom(filter);
+            context.memory().requireRoom(filter, this::neededBytes);
             view = new View(filter, context, feeds, this::closed);
             views.put(filter, view);
         }
@@ -238,6 +238,14 @@ public final class Watches implements Subsystem, TopologyListener {
         }
     }
 
+    /** The memory in use, without the unused views and cached values, which {@link #shed} drops first. */
+    private long neededBytes() {
+        return views.values().stream()
+                .filter(view -> !unused.containsKey(view))
+                .mapToLong(view -> view.bytes() - view.keys().cachedBytes())
+                .sum();
+    }
+
     /** Frees memory, starting with what is cheapest to lose. */
     private void shed(Set<View> running) {
         isShedding = false;
@@ -259,14 +267,17 @@ public final class Watches implements Subsystem, TopologyListener {
     }
 
     /**
-     * The view to close: one that is too large by itself, or else the largest that is still loading, or else the youngest.
+     * The view to close: the largest that is still loading, or else one that is too large by itself, or else the youngest.
      * So no view ends for one that came after it.
      */
     private View toRefuse(Set<View> running) {
         List<View> all = allViews();
         return all.stream()
-                .filter(view -> !running.contains(view) || context.memory().isTooLarge(view.bytes()))
+                .filter(view -> !running.contains(view))
                 .max(Comparator.comparingLong(View::bytes))
+                .or(() -> all.stream()
+                        .filter(view -> context.memory().isTooLarge(view.bytes()))
+                        .findFirst())
                 .orElse(all.get(all.size() - 1));
     }
 

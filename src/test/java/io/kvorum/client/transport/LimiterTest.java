@@ -148,6 +148,18 @@ class LimiterTest {
     }
 
     @Test
+    void awaited_bursts_are_no_overload() {
+        delayMillis = 450;
+        for (int wave = 0; wave < 5; wave++) {
+            Call last = burst(5000).get(4999);
+            while (last.outcome == null) {
+                assertThat(last.ticket.isInOverload()).isFalse();
+                time.advance(10);
+            }
+        }
+    }
+
+    @Test
     void an_urgent_call_passes_the_backlog() {
         capacity = 200;
         offer(800, 5);
@@ -189,6 +201,15 @@ class LimiterTest {
         delayMillis = diskMillis;
 
         assertThat(offer(1000, 5)).allMatch(call -> call.heldMillis == 0);
+    }
+
+    @Test
+    void one_slow_call_of_a_quiet_client_holds_back_no_burst() {
+        offer(100, 1);
+        delayMillis = 1500;
+        assertThat(count(burst(1), Outcome.SERVED)).isOne();
+
+        assertThat(burst(2048)).allMatch(call -> call.heldMillis == 0);
     }
 
     @Test
