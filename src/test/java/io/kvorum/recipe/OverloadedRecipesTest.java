@@ -20,11 +20,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Locks and idempotency keys in virtual time, while ordinary calls are refused and urgent ones get through. */
 class OverloadedRecipesTest {
-    private static final KvClientException SHED =
-            Exceptions.unavailable(Failure.of(FailureCode.OVERLOADED, "Not sent"));
-    private static final KvClientException IN_BURST =
-            Exceptions.unavailable(Failure.of(FailureCode.UNAVAILABLE, "Not sent"));
-    private static final KvClientException BY_NODE =
+    private final KvClientException shed = Exceptions.unavailable(Failure.of(FailureCode.OVERLOADED, "Not sent"));
+    private final KvClientException inBurst = Exceptions.unavailable(Failure.of(FailureCode.UNAVAILABLE, "Not sent"));
+    private final KvClientException byNode =
             Exceptions.unavailable(new Failure(FailureCode.OVERLOADED.code(), 503, "Busy", null, null));
 
     private final WatchedCluster cluster = new WatchedCluster();
@@ -66,16 +64,16 @@ class OverloadedRecipesTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_caller_gives_up_if_its_first_request_is_shed(boolean isLock) {
-        refusals = number -> SHED;
+        refusals = number -> shed;
 
-        assertThat(begin(isLock).cause()).isSameAs(SHED);
+        assertThat(begin(isLock).cause()).isSameAs(shed);
         assertThat(calls).isOne();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_caller_goes_on_in_a_burst_and_if_a_later_request_is_shed(boolean isLock) {
-        refusals = number -> number == 0 ? IN_BURST : number < 3 ? SHED : null;
+        refusals = number -> number == 0 ? inBurst : number < 3 ? shed : null;
 
         assertThat(cluster.await(begin(isLock))).isNotNull();
     }
@@ -83,7 +81,7 @@ class OverloadedRecipesTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_caller_goes_on_after_a_nodes_refusal_with_pauses_of_up_to_a_second(boolean isLock) {
-        refusals = number -> BY_NODE;
+        refusals = number -> byNode;
         Future<?> call = begin(isLock);
         cluster.time.advance(5_000);
         calls = 0;
@@ -100,7 +98,7 @@ class OverloadedRecipesTest {
         Promise<String> result = Promise.promise();
         Future<?> call = once(result.future());
         cluster.time.advance(100);
-        refusals = number -> SHED;
+        refusals = number -> shed;
 
         result.complete("receipt");
 
@@ -110,7 +108,7 @@ class OverloadedRecipesTest {
     @Test
     void a_lock_is_renewed_and_released_while_new_calls_are_shed() {
         Lease lease = cluster.await(lock());
-        refusals = number -> SHED;
+        refusals = number -> shed;
 
         cluster.time.advance(60_000);
 
