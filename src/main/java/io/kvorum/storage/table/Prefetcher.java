@@ -68,7 +68,7 @@ public interface Prefetcher {
         then.run();
     }
 
-    /** Prefetches for {@link Store#digests()}. */
+    /** Prefetches for {@link Store#digests}. */
     default void digests(Runnable then) {
         then.run();
     }

@@ -41,7 +41,7 @@ class BatchAnswerTest {
     private final List<Promise<Object>> asked = new ArrayList<>();
     private final VirtualTime time = new VirtualTime();
     /** Defers even the tasks that are due soon, because a batch yields the loop with them. */
-    private final Scheduler scheduler = time.scheduler()::after;
+    private final Scheduler scheduler = (millis, task) -> time.scheduler().after(millis, task);
     /** What bodies and large answers may take. */
     private static final long BODY_BYTES = 1_000_000_000;
 
