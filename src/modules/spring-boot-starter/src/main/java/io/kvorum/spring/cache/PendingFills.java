@@ -10,6 +10,7 @@ final class PendingFills {
     /** @param lease empty if the cluster has granted none, so that only the transaction sees the value */
     record Miss(CacheKey key, Optional<CacheStore.Lease> lease) {}
 
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     record Fill(Miss miss, byte[] value) {
         CacheKey key() {
             return miss.key();
