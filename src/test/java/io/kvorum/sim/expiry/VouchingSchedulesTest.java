@@ -189,13 +189,15 @@ class VouchingSchedulesTest {
         script.advanceSeconds(2);
         script.a.restore(files, false);
         script.start(script.b, script.c);
+        // Whether these two check their own files depends on the order of their first pings.
+        long checks = script.cluster.coverage().times("old files checked");
 
         script.a.start();
         script.advanceSeconds(2);
         script.awaitWithin(30, "the end of the check", () -> !refusesReads(script.a));
 
         assertThat(script.storedValues(key)).isEmpty();
-        assertThat(script.cluster.coverage().times("old files checked")).isOne();
+        assertThat(script.cluster.coverage().times("old files checked")).isEqualTo(checks + 1);
         assertThat(script.a.copyFiles().keySet()).anyMatch(file -> file.startsWith("set-aside-"));
         assertThat(script.b
                         .process()
