@@ -129,9 +129,11 @@ public final class RegisterFinalChecks {
      * context.
      */
     private void checkConverged() {
-        registers.all().stream()
-                .filter(this::hasDiverged)
-                .forEach(register -> client.readAll(randomMember(), register.key()));
+        registers.all().stream().filter(this::hasDiverged).forEach(register -> {
+            client.readAll(randomMember(), register.key());
+            // All reads at once could overflow the short queues of simulated nodes.
+            cluster.time().advance(SECOND / 100);
+        });
         Optional<Register> diverged = firstStillFailing(this::hasDiverged);
         if (diverged.isPresent()) {
             throw new Violation(
