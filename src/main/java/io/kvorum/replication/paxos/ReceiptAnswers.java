@@ -40,8 +40,11 @@ final class ReceiptAnswers {
 
     private ReceiptAnswers() {}
 
-    /** A checksum that is equal for all attempts of a write, whatever their quorums, deadlines and transports. */
+    /** A checksum that is equal for all attempts of a write, whatever their quorums, deadlines and transports; 0 without an id. */
     static int checksum(WriteRequest request) {
+        if (!request.options().contains(RequestFields.ID)) {
+            return 0;
+        }
         Value value = request.value();
         int checksum = value == null
                 ? Boolean.hashCode(showsStoredValue(request))
