@@ -168,12 +168,15 @@ class Batcher:
             await call.run()
             latency = now() - started_at
             self._adjust_item_limit(call, latency=latency)
-            for _ in filter(Request.was_served, call.requests):
-                self._backlog.record_served(latency, latency_before)
-                if not self._has_backlog:
-                    self._backlog.record_empty(started_at)
+            self._record_served(call, started_at, latency, latency_before)
         finally:
             self._finish(call)
+
+    def _record_served(self, call: Call, started_at: float, latency: float, before: float) -> None:
+        for _ in filter(Request.was_served, call.requests):
+            self._backlog.record_served(latency, before)
+            if not self._has_backlog:
+                self._backlog.record_empty(started_at)
 
     def _refuse_late_requests(self) -> None:
         """Looks as far into the queue as the next batch can. The caller holds the mutex."""
