@@ -237,6 +237,22 @@ tests:
               runbook: src/docs/operate/runbook.md#a-clock-is-wrong
       - {alertname: KvorumClockDiffers, eval_time: 8m, exp_alerts: []}
 
+  - name: one loop that stays overloaded raises an alert, and pauses or a short burst none
+    interval: 1m
+    input_series:
+      - {series: 'kvorum_loop_overloaded_seconds_total{instance="kv1", loop="home"}', values: 0+55x10 550x10}
+      - {series: 'kvorum_loop_overloaded_seconds_total{instance="kv1", loop="front1"}', values: 0x20}
+      - {series: 'kvorum_loop_overloaded_seconds_total{instance="kv2", loop="home"}', values: 0+6x6 96+6x12}
+    alert_rule_test:
+      - alertname: KvorumNodeOverloaded
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: kv1}
+            exp_annotations:
+              summary: kv1 has too little processor time for its requests
+              runbook: src/docs/operate/runbook.md#a-node-is-overloaded
+      - {alertname: KvorumNodeOverloaded, eval_time: 14m, exp_alerts: []}
+
   - name: missing voters are told of only where conditional writes are refused
     interval: 1m
     input_series:

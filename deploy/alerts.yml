@@ -139,6 +139,15 @@ groups:
           summary: "{{ $labels.instance }} returns 5xx responses to clients"
           runbook: src/docs/operate/runbook.md#requests-fail-with-5xx
 
+      # Clients refuse most of an overload themselves, so the node may see no failure.
+      - alert: KvorumNodeOverloaded
+        expr: max without (loop) (rate(kvorum_loop_overloaded_seconds_total[2m])) > 0.5
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has too little processor time for its requests"
+          runbook: src/docs/operate/runbook.md#a-node-is-overloaded
+
       - alert: KvorumClockWrong
         expr: rate(kvorum_clock_skew_refused_total[5m]) > 0
         for: 2m

@@ -2232,7 +2232,7 @@ var Batch = class _Batch {
   /**
    * @param {import('./cluster.js').Cluster} cluster
    * @param {Call[]} calls only reads, only writes, a pipeline, or one page
-   * @param {{ onServed(): void, releaseConnection(): void }} listener
+   * @param {{ onServed(): void, onOverloaded?(key: string): void, releaseConnection(): void }} listener
    */
   constructor(cluster, calls, listener) {
     this.#cluster = cluster;
@@ -2325,6 +2325,7 @@ var Batch = class _Batch {
   #receive(attempt, call, result) {
     const { error } = result;
     if (error) this.#failures.set(attempt.endpoint, error.message);
+    if (isOverload(error) && call.operation) this.#listener.onOverloaded?.(call.operation.key);
     if (isUnrepeatable(error) && this.#open.size > 1) return;
     if (attempt.isUnauthenticated || attempt.isTooLarge) {
       call.write?.recordNotApplied(attempt);
@@ -2392,6 +2393,7 @@ var Batch = class _Batch {
   async #retry(attempt, errors) {
     const mayHaveMoved2 = !attempt.isSent && this.#cluster.transport.mayHaveMoved?.(attempt.endpoint.url, this.#startedAt);
     const isUndecided = mayHaveMoved2 || this.#open.size > 0 || this.#writes().some((write) => write.isInDoubt);
+    if (errors.some(isOverload)) this.#dropLateCalls(Infinity);
     const plan = this.#policy.retry(attempt, { errors, isUndecided });
     if (plan?.delay) {
       await this.#waitFor({ timeout: plan.delay });
@@ -2769,6 +2771,7 @@ var Backlog = class {
 var MAX_BATCH_CALLS = 128;
 var MAX_BATCH_BYTES = 64 * 1024;
 var MIN_CALLS_IN_FLIGHT = 64;
+var MIN_CALLS_IN_OVERLOAD = 2;
 var MAX_CALLS_IN_FLIGHT = 512;
 var TARGET_LATENCY = 400;
 var MAX_SKIPPED_CALLS = 256;
@@ -2788,6 +2791,11 @@ var Outbox = class {
   /** @type {Map<Batch, { isExplicit: boolean }>} */
   #inFlight = /* @__PURE__ */ new Map();
   #callLimit = MIN_CALLS_IN_FLIGHT;
+  /**
+   * The key of the call that a node last refused.
+   * @type {string | undefined}
+   */
+  #refusedKey;
   #backlog = new Backlog();
   /** Whether the last flush has left calls behind. */
   #isBacklogged = false;
@@ -2866,11 +2874,18 @@ var Outbox = class {
   #refuseLateCalls() {
     let kept = 0;
     for (const call of this.#queue) {
-      const { deadline } = call;
-      if (deadline.isStrict && this.#backlog.isTooLate(deadline.startedAt, deadline.remaining()))
-        call.giveUp();
+      if (this.#isTooLate(call)) call.giveUp();
       else if (++kept === MAX_BATCH_CALLS + MAX_SKIPPED_CALLS) return;
     }
+  }
+  /** @param {Call} call */
+  #isTooLate({ deadline }) {
+    const left = deadline.remaining();
+    if (this.#isHalved && left < deadline.timeout / 2) return true;
+    return deadline.isStrict && this.#backlog.isTooLate(deadline.startedAt, left);
+  }
+  get #isHalved() {
+    return this.#callLimit < MIN_CALLS_IN_FLIGHT;
   }
   #linger() {
     if (this.#queue.size === 0) return;
@@ -2885,7 +2900,7 @@ var Outbox = class {
     for (const [batch, { isExplicit }] of this.#inFlight) {
       calls += isExplicit ? 1 : batch.size;
     }
-    const limit = Math.max(this.#callLimit, this.#connections);
+    const limit = this.#isHalved ? this.#callLimit : Math.max(this.#callLimit, this.#connections);
     return this.#inFlight.size < this.#connections && calls < limit;
   }
   #takeBatch() {
@@ -2926,6 +2941,7 @@ var Outbox = class {
     const { latency } = this.#backlog;
     const batch = new Batch(this.#cluster, calls, {
       onServed: () => this.#recordServed(sentAt, latency),
+      onOverloaded: (key) => this.#recordOverloaded(key),
       releaseConnection: () => {
         this.#inFlight.delete(batch);
         this.#scheduleFlush();
@@ -2933,6 +2949,16 @@ var Outbox = class {
     });
     this.#inFlight.set(batch, { isExplicit: Boolean(calls[0].part) });
     void batch.run();
+  }
+  /**
+   * Refusals of one key show only that this key is hot.
+   * @param {string} key
+   */
+  #recordOverloaded(key) {
+    if (key !== (this.#refusedKey ?? key)) {
+      this.#callLimit = Math.max(MIN_CALLS_IN_OVERLOAD, Math.floor(this.#callLimit / 2));
+    }
+    this.#refusedKey = key;
   }
   /**
    * @param {number} sentAt
@@ -2943,7 +2969,7 @@ var Outbox = class {
     this.#backlog.recordServed(this.servedAt - sentAt, latencyBefore);
     if (this.#isBacklogged) this.#backlog.recordMove(this.servedAt);
     else this.#backlog.recordEmpty(sentAt);
-    if (this.servedAt - sentAt < TARGET_LATENCY) {
+    if (this.servedAt - sentAt < TARGET_LATENCY || this.#isHalved) {
       this.#callLimit = Math.min(MAX_CALLS_IN_FLIGHT, this.#callLimit + 1);
     } else {
       this.#callLimit = Math.max(MIN_CALLS_IN_FLIGHT, this.#callLimit - 1);

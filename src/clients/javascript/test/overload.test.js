@@ -83,3 +83,38 @@ test('once() goes on after a node has refused it as overloaded', async (t) => {
   stop.abort();
   await assert.rejects(call, { name: 'AbortError' });
 });
+
+for (const [keys, size] of /** @type {const} */ ([[['a', 'b'], 32], [['a', 'a'], 64]])) {
+  test(`after refusals of ${keys}, the next batch has ${size} calls`, async (t) => {
+    const advance = stopClock(t);
+    const node = await mock(t, () => (advance(2000), problem(503, 'overloaded')));
+    const kv = connect(t, [node]);
+    for (const key of keys) await kv.get(key, { timeout: 2100 }).catch(() => {});
+    /** @type {number[]} */
+    const sizes = [];
+    node.script = [(items) => (sizes.push(items.length), 'ok')];
+    await Promise.all(Array.from({ length: 64 }, (_, key) => kv.get(`k${key}`)));
+    assert.equal(sizes[0], size);
+  });
+}
+
+test('in a known overload, a queued call needs half of its timeout', async (t) => {
+  const advance = stopClock(t);
+  const node = await mock(t, () => (advance(2000), problem(503, 'overloaded')));
+  const kv = connect(t, [node], { connections: 1, timeout: 30_000 });
+  for (const key of ['a', 'b']) await kv.get(key, { timeout: 2100 }).catch(() => {});
+  node.items = [];
+  node.script = [() => (advance(1000), 'ok')];
+  await Promise.allSettled(Array.from({ length: 40 }, (_, key) => kv.put(`k${key}`, 1)));
+  assert.equal(node.items.length, 16);
+});
+
+for (const [took, attempts] of [[3000, 1], [4000, 0]]) {
+  test(`overloaded after ${took} of 5000 ms leads to ${attempts} attempts elsewhere`, async (t) => {
+    const advance = stopClock(t);
+    const slow = await mock(t, () => (advance(took), problem(503, 'overloaded')));
+    const other = await mock(t);
+    await connect(t, [slow, other], { timeout: 5000 }).put('k', 1).catch(() => {});
+    assert.equal(other.items.length, attempts);
+  });
+}

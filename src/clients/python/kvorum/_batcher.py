@@ -27,6 +27,8 @@ _MAX_IMMEDIATE_CALLS = 4
 _LINGER = 0.01
 _CHECK_INTERVAL = 0.05
 _MIN_ITEMS_IN_FLIGHT = 64
+# Many clients at the usual minimum are more than a node can even refuse.
+_MIN_ITEMS_IN_OVERLOAD = 2
 _MAX_ITEMS_IN_FLIGHT = 512
 _TARGET_LATENCY = 0.4
 # How far into the queue to look for the items of one batch.
@@ -54,6 +56,8 @@ class Batcher:
         self._item_limit = _MIN_ITEMS_IN_FLIGHT
         # Whether the last batch has left requests behind. Lingering would then gain nothing.
         self._has_backlog = False
+        # The key of the request that a node last refused.
+        self._refused_key: str | None = None
         self._backlog = Backlog()
         self.moved_at = -math.inf
         transport.stop_listeners.add(self._fail_waiting)
@@ -62,7 +66,7 @@ class Batcher:
         """Returns when the requests have ended or are overdue. withdraw() must follow."""
         limit = self._max_calls
         if self._can_share(submission):
-            limit = min(limit, self._transport.runtime.max_unbatched_calls)
+            limit = min(limit, self._transport.runtime.max_unbatched_calls, self._item_limit)
         with self._transport.mutex:
             if self._waiting or len(self._running) >= limit:
                 self._enqueue(submission)
@@ -74,6 +78,7 @@ class Batcher:
 
         if submission.own_call:
             await submission.own_call.run()
+            self._follow_overload(submission.own_call)
             return
         for request in submission.requests:
             await request.deadline.wait_for(request.changed, request.has_ended)
@@ -167,7 +172,9 @@ class Batcher:
             self._ensure_sender()
             await call.run()
             latency = now() - started_at
-            self._adjust_item_limit(call, latency=latency)
+            if not self._is_halved():
+                self._adjust_item_limit(call, latency=latency)
+            self._follow_overload(call)
             self._record_served(call, started_at, latency, latency_before)
         finally:
             self._finish(call)
@@ -193,9 +200,13 @@ class Batcher:
 
     def _is_too_late(self, request: Request) -> bool:
         deadline = request.deadline
-        return deadline.is_strict and self._backlog.is_too_late(
-            deadline.started_at, deadline.remaining()
-        )
+        left = deadline.remaining()
+        if self._is_halved() and left < deadline.timeout / 2:
+            return True
+        return deadline.is_strict and self._backlog.is_too_late(deadline.started_at, left)
+
+    def _is_halved(self) -> bool:
+        return self._item_limit < _MIN_ITEMS_IN_FLIGHT
 
     async def _wait_for_capacity(self) -> None:
         with self._transport.mutex:
@@ -212,7 +223,8 @@ class Batcher:
         calls = [call for call in self._running.copy() if not call.is_stalled]
         # A bulk load must not use up the limit for the application's other calls.
         items = sum([call.count_pending() if call in self._shared else 1 for call in calls])
-        return len(calls) < self._max_calls and items < max(self._item_limit, self._max_calls)
+        limit = self._item_limit if self._is_halved() else max(self._item_limit, self._max_calls)
+        return len(calls) < self._max_calls and items < limit
 
     def _adjust_item_limit(self, call: Call, *, latency: float) -> None:
         served = len([request for request in call.requests if request.was_served()])
@@ -220,6 +232,19 @@ class Batcher:
             self._item_limit = min(self._item_limit + served, _MAX_ITEMS_IN_FLIGHT)
         else:
             self._item_limit = max(self._item_limit - len(call.requests), _MIN_ITEMS_IN_FLIGHT)
+
+    def _follow_overload(self, call: Call) -> None:
+        """Each refusal halves the limit, and each success restores one item.
+
+        Refusals of one key show only that this key is hot.
+        """
+        for request in call.requests:
+            if request.met_overload:
+                if self._refused_key not in (None, request.key):
+                    self._item_limit = max(self._item_limit // 2, _MIN_ITEMS_IN_OVERLOAD)
+                self._refused_key = request.key
+            elif self._is_halved() and request.was_served():
+                self._item_limit += 1
 
     def _fill_batch(self, first: Request) -> list[Request]:
         """Reads and writes travel apart, so that large values cannot leave writes unconfirmed.
@@ -236,7 +261,7 @@ class Batcher:
             if bool(request.write) != bool(first.write) or not self._can_share(submission):
                 continue
             size += request.size
-            if size > _MAX_BATCH_BYTES or len(batch) == _MAX_BATCH_ITEMS:
+            if size > _MAX_BATCH_BYTES or len(batch) >= min(_MAX_BATCH_ITEMS, self._item_limit):
                 break
             del self._waiting[submission]
             batch.append(request)

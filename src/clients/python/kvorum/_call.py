@@ -8,6 +8,8 @@
 Whether a write may be repeated is up to its Write.
 """
 
+import math
+
 from ._attempt import LARGE_BYTES, Attempt
 from ._endpoints import Endpoint, healthiest
 from ._errors import KvorumError, UnknownOutcomeError
@@ -82,11 +84,17 @@ class Call:
     async def _prepare(self) -> None:
         self._transport.record_call()
         self._token = await self._transport.token.get(self._deadline)
-        # An attempt that the deadline cuts off would turn a definite failure into an unknown.
-        is_late = {each: each.remaining() <= min(0.5, each.timeout / 4) for each in self._deadlines}
         for request in self.requests:
             request.request_id = self._request_id
-            if is_late[request.deadline]:
+        self._drop_late_requests(needed=0.5)
+
+    def _drop_late_requests(self, *, needed: float) -> None:
+        """An attempt that the deadline cuts off would turn a definite failure into an unknown."""
+        is_late = {
+            each: each.remaining() <= min(needed, each.timeout / 4) for each in self._deadlines
+        }
+        for request in self.requests:
+            if is_late[request.deadline] and not (request.write and request.write.is_in_doubt):
                 request.give_up()
 
     async def _make_attempts(self) -> None:
@@ -244,6 +252,9 @@ class Call:
             self._unknown_outcomes += 1
             if self._unknown_outcomes == _MAX_UNKNOWN_OUTCOMES:
                 return None
+        if "overloaded" in codes:
+            # An overloaded node takes long even to refuse.
+            self._drop_late_requests(needed=math.inf)
         if codes & _OVERLOAD_CODES:
             attempt.endpoint.overloaded_at = now()
             if not self._is_in_doubt() and not self._transport.may_retry():

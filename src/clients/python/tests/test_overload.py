@@ -6,7 +6,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from conftest import Json, Mock
+from conftest import Json, Mock, problem
 
 from kvorum import AsyncKvorum, UnavailableError
 from kvorum._backlog import Backlog
@@ -92,3 +92,52 @@ def test_once_gives_up_in_a_lasting_backlog(mock: Mock, clock: Clock) -> None:
     node = mock(lambda: clock.take(1))
     asyncio.run(overload())
     assert "new" not in [item["key"] for item in node.items]
+
+
+@pytest.mark.parametrize(("keys", "size"), [("ab", 32), ("aa", 64)])
+def test_refusals_halve_the_batches_unless_one_key_is_hot(
+    mock: Mock, clock: Clock, keys: str, size: int
+) -> None:
+    async def burst() -> None:
+        async with AsyncKvorum(node.url, connections=2, timeout=2.1) as kv:
+            for key in keys:
+                with pytest.raises(UnavailableError):
+                    await kv.get(key)
+            node.script = ["ok"]
+            await asyncio.gather(*[kv.get(f"k{number}") for number in range(70)])
+
+    node = mock(lambda: clock.take(2) and problem(503, "overloaded"))
+    asyncio.run(burst())
+    assert size <= max(len(items) for _, items in node.batches) <= size + 4
+
+
+def test_in_a_known_overload_a_queued_request_needs_half_of_its_timeout(
+    mock: Mock, clock: Clock
+) -> None:
+    async def burst() -> None:
+        async with AsyncKvorum(node.url, connections=1, timeout=30) as kv:
+            for key in "ab":
+                with pytest.raises(UnavailableError):
+                    await kv.get(key)
+            node.script = [lambda: clock.take(1)]
+            puts = [kv.put(f"k{number}", 1) for number in range(40)]
+            await asyncio.gather(*puts, return_exceptions=True)
+
+    node = mock(lambda: clock.take(29) and problem(503, "overloaded"))
+    asyncio.run(burst())
+    # The first put can end before the others begin.
+    assert len({item["key"] for item in node.items} - {"a", "b"}) in (16, 17)
+
+
+@pytest.mark.parametrize(("took", "attempts"), [(3, 1), (4, 0)])
+def test_a_retry_after_overloaded_needs_a_quarter_of_the_timeout(
+    mock: Mock, clock: Clock, took: float, attempts: int
+) -> None:
+    async def put() -> None:
+        async with AsyncKvorum([slow.url, other.url], timeout=5) as kv:
+            await asyncio.gather(kv.put("k", 1), return_exceptions=True)
+
+    slow = mock(lambda: clock.take(took) and problem(503, "overloaded"))
+    other = mock("ok")
+    asyncio.run(put())
+    assert len(other.items) == attempts

@@ -10,6 +10,7 @@ import io.kvorum.http.exchange.PercentEncoding;
 import io.kvorum.port.Clock;
 import io.kvorum.request.Waits;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,17 +41,21 @@ final class AccessLog {
     /** Which requests are logged with their key. */
     private final RequestLog keys;
 
-    private final SlowRequests slow;
+    private final long slowNanos;
+    private final LineLimiter slowLines;
+    private final LineLimiter overloadLines;
 
     AccessLog(LogConfig config, Clock clock) {
         this.requests = config.requests();
         this.keys = config.keys();
-        this.slow = new SlowRequests(config.slowMs(), clock);
+        this.slowNanos = config.slowMs() == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(config.slowMs());
+        this.slowLines = new LineLimiter(clock);
+        this.overloadLines = new LineLimiter(clock);
     }
 
     /** Logs a request if it was slow, and returns whether it did. That line replaces the usual one. */
     boolean logIfSlow(ServerExchange exchange, int status, long nanos) {
-        if (!slow.admit(nanos)) {
+        if (nanos < slowNanos || !slowLines.tryAcquire()) {
             return false;
         }
         StringBuilder line = new StringBuilder(line(exchange, status, nanos))
@@ -65,8 +70,7 @@ final class AccessLog {
                 line.append('=').append(formatMillis(waited));
             }
         }
-        long skipped = slow.takeSkipped();
-        LOG.warn(skipped == 0 ? line.toString() : line + " skipped=" + skipped);
+        LOG.warn(line + slowLines.takeSkippedField());
         return true;
     }
 
@@ -78,7 +82,11 @@ final class AccessLog {
             return;
         }
         // Each level is logged by its own method, because the fluent API allocates a builder for every event.
-        if (worst >= SERVER_ERROR && !isExpected(problem)) {
+        if (problem != null && problem.code() == FailureCode.OVERLOADED) {
+            if (overloadLines.tryAcquire()) {
+                LOG.warn(line(exchange, status, nanos) + overloadLines.takeSkippedField());
+            }
+        } else if (worst >= SERVER_ERROR && !isExpected(problem)) {
             LOG.warn(line(exchange, status, nanos));
         } else if (exchange.pattern().startsWith(INTERNAL_PREFIX) || isRoutineProbe(exchange)) {
             if (LOG.isDebugEnabled()) {

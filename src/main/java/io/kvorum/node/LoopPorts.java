@@ -84,9 +84,11 @@ final class LoopPorts implements AutoCloseable {
                 shared.entropy(),
                 shared.readBytes(),
                 BusyThresholds.DEFAULT);
-        delay = new LoopDelay(shared.registry(), scheduler, shared.clock(), () -> cpuNanos(Thread.currentThread()));
+        String name = loop == NodeBus.HOME_LOOP ? "home" : "front" + loop;
+        delay = new LoopDelay(
+                shared.registry(), name, scheduler, shared.clock(), () -> cpuNanos(Thread.currentThread()));
         delay.start();
-        showProcessorTime(shared.registry(), loop == NodeBus.HOME_LOOP ? "home" : "front" + loop);
+        showProcessorTime(shared.registry(), name);
     }
 
     static HttpWire openWire(Vertx vertx, Shared shared, VertxScheduler scheduler) {

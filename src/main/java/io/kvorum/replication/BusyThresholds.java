@@ -12,17 +12,18 @@ package io.kvorum.replication;
  * @param silenceMillis how long a request waits for an unresponsive peer before it proceeds without it, while the usual
  *     response time is unknown
  * @param maxBacklogBytes the upper bound of {@link #backlogBytes}
+ * @param starts how many client requests an event loop starts in the turn after a long one
  * @param assignsIds false makes every write go without an id of its node, as it otherwise does only after three refused ones
  */
 public record BusyThresholds(
-        int writes, int reads, int sections, int silenceMillis, long maxBacklogBytes, boolean assignsIds) {
+        int writes, int reads, int sections, int silenceMillis, long maxBacklogBytes, int starts, boolean assignsIds) {
     /** The memory for a backlog even when records fill the heap. */
     public static final long MIN_BACKLOG_BYTES = 8L << 20;
 
     public static final BusyThresholds DEFAULT = new BusyThresholds(8, 4, 512);
 
     public BusyThresholds(int writes, int reads, int sections) {
-        this(writes, reads, sections, 100, 64L << 20, true);
+        this(writes, reads, sections, 100, 64L << 20, 16, true);
     }
 
     /**

@@ -44,6 +44,13 @@ public final class VertxScheduler implements Scheduler {
     }
 
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // the task runs on the context, which reports its failure
+    public void nextTurn(Runnable task) {
+        // Netty runs further plain tasks before it polls again, but fetches scheduled ones only once in a turn.
+        VertxNetty.eventLoop(context).schedule(() -> soon(task), 1, TimeUnit.NANOSECONDS);
+    }
+
+    @Override
     public Cancellable after(long delayMillis, Runnable task) {
         if (delayMillis <= 0) {
             boolean[] cancelled = new boolean[1];

@@ -135,4 +135,22 @@ class BatchMetersTest {
                                     .endsWith(" failed=2 code=overloaded detail=\"because of overloaded\"")));
         }
     }
+
+    @Test
+    void only_ten_refusals_of_an_overload_are_logged_in_a_second_and_the_next_line_counts_the_rest() {
+        try (LoggedLines lines = LoggedLines.of("kvorum.http");
+                ApiFixture api = ApiFixture.paused("log.slowMs=0")) {
+            api.coordinator = BatchMetersTest::coordinate;
+            for (int i = 0; i < 13; i++) {
+                api.sendBody("PUT", "/kv/overloaded", "v", "Content-Type", "text/plain");
+            }
+            api.sendBody("PUT", "/kv/a", "v", "Content-Type", "text/plain");
+            await().until(() -> lines.all().stream().anyMatch(line -> line.startsWith("INFO")));
+            api.clock.step(1_000);
+            api.sendBody("PUT", "/kv/overloaded", "v", "Content-Type", "text/plain");
+
+            await().untilAsserted(() ->
+                    assertThat(lines.all()).hasSize(12).last().asString().endsWith(" skipped=3"));
+        }
+    }
 }

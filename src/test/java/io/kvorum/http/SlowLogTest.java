@@ -74,16 +74,14 @@ class SlowLogTest {
     @Test
     void lines_beyond_the_rate_are_counted() {
         ManualClock clock = new ManualClock();
-        SlowRequests slow = new SlowRequests(500, clock);
+        LineLimiter lines = new LineLimiter(clock);
 
-        assertThat(slow.admit(499_999_999)).isFalse();
-        assertThat(IntStream.range(0, 25).filter(i -> slow.admit(500_000_000))).hasSize(10);
+        assertThat(IntStream.range(0, 25).filter(i -> lines.tryAcquire())).hasSize(10);
         clock.advanceMillis(1_000);
 
-        assertThat(slow.admit(500_000_000)).isTrue();
-        assertThat(slow.takeSkipped()).isEqualTo(15);
-        assertThat(slow.takeSkipped()).isZero();
-        assertThat(new SlowRequests(0, clock).admit(Long.MAX_VALUE / 2)).isFalse();
+        assertThat(lines.tryAcquire()).isTrue();
+        assertThat(lines.takeSkippedField()).isEqualTo(" skipped=15");
+        assertThat(lines.takeSkippedField()).isEmpty();
     }
 
     @Test

@@ -191,7 +191,12 @@ final class Simulation {
             large.assignZones(simulation.cluster);
             return simulation.run(tuning.withSmallBacklog());
         }
-        return new Simulation(seed, settings(seed), faults, upgrade(seed, settings(seed)), log).run(tuning);
+        return new Simulation(seed, settings(seed), faults, upgrade(seed, settings(seed)), log)
+                .run(varyTurns(seed, tuning));
+    }
+
+    private static Tuning varyTurns(long seed, Tuning tuning) {
+        return tuning.retriesWrites() && seed % 11 == 7 ? tuning.withLongTurns() : tuning;
     }
 
     /** Runs a seed with the given fault schedule, without upgrades or tuning. */
@@ -301,7 +306,7 @@ final class Simulation {
         Upgrade upgrade = seed % 10 == 9 ? Upgrade.early(settings) : Upgrade.completed(settings);
         Simulation simulation = new Simulation(seed, settings, faults, upgrade, log);
         simulation.registerWorkload = new RegisterWorkload(simulation.cluster, faults, new Random(seed + 5));
-        return simulation.run(simulation.varyIds(tuning));
+        return simulation.run(simulation.varyIds(varyTurns(seed, tuning)));
     }
 
     /** Switches ids off for some seeds, and lets a proxy repeat the attempts of others. */

@@ -315,10 +315,16 @@ final class CallAttempt implements Outbox.Call, Limiter.Call {
         plannedAbort.cancel();
         if (open && ticket != null && answer.status() < 500) {
             ticket.served();
+        } else if (open && ticket != null && isOverloaded(answer)) {
+            ticket.overloaded();
         }
         if (close()) {
             call.answered(this, answer);
         }
+    }
+
+    private static boolean isOverloaded(HttpCall.Answer answer) {
+        return FailureCode.OVERLOADED.code().equals(answer.problem().getValue("code"));
     }
 
     @Override

@@ -12,9 +12,15 @@ final class CallLimit {
     /** Beyond this, a slow call under a light load may have queued behind the calls of other clients. */
     private static final long MAX_LIGHT_MILLIS = 600;
 
+    /** Many clients at the usual minimum are more than a node can even refuse. */
+    private static final int MIN_IN_OVERLOAD = 2;
+
     private final int min;
     private final int max;
     private int limit;
+
+    /** The key of the call that a node last refused; null before that. */
+    private String refusedKey;
 
     /** The latencies of plain calls, and of those that need a Paxos round. */
     private final Baseline plain = new Baseline();
@@ -43,6 +49,14 @@ final class CallLimit {
         return max;
     }
 
+    /** Halves the limit. Refusals of one key show only that this key is hot. */
+    void recordOverloaded(String key, int inFlight) {
+        if (refusedKey != null && !refusedKey.equals(key)) {
+            limit = Math.max(MIN_IN_OVERLOAD, Math.min(limit, Math.max(min, inFlight)) / 2);
+        }
+        refusedKey = key;
+    }
+
     /**
      * @param inFlightBefore the calls in flight when this one was sent
      * @param inFlight those in flight now, including this one
@@ -59,7 +73,9 @@ final class CallLimit {
         // By Little's law, this many calls would take the target. A limit that went past it would swing, and mislead
         // the backlog.
         long fitting = (inFlightBefore + 1) * targetMillis / Math.max(1, tookMillis);
-        if (!isLightLoad && tookMillis >= targetMillis && limit > Math.max(min, fitting)) {
+        if (limit < min) {
+            limit++;
+        } else if (!isLightLoad && tookMillis >= targetMillis && limit > Math.max(min, fitting)) {
             limit = Math.max(min, Math.min(limit, inFlight) - 1);
         } else if (tookMillis < targetMillis && limit < max && (limit < fitting || !isBinding)) {
             limit++;

@@ -147,6 +147,10 @@ final class Limiter {
             }
         }
 
+        void overloaded() {
+            limit.recordOverloaded(call.request().key(), inFlight);
+        }
+
         void leave() {
             if (isInFlight) {
                 isInFlight = false;

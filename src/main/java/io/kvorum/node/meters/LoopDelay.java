@@ -2,6 +2,7 @@ package io.kvorum.node.meters;
 
 import io.kvorum.port.Clock;
 import io.kvorum.port.Scheduler;
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
@@ -25,7 +26,11 @@ public final class LoopDelay {
      */
     private static final int BUSY_PERCENT = 5;
 
+    /** A loop whose timers are later than this has a backlog, and no idle time. */
+    private static final long OVERLOAD_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     private final Timer delays;
+    private final Counter overloadedSeconds;
     private final Scheduler scheduler;
     private final Clock clock;
     private final LongSupplier cpuNanos;
@@ -36,12 +41,13 @@ public final class LoopDelay {
     private boolean hadRequest;
 
     /**
-     * Registers the metric.
+     * Registers the metrics.
      *
+     * @param loop the name of the loop
      * @param scheduler the scheduler of the loop to measure
      * @param cpuNanos gives the CPU time of the loop's thread so far
      */
-    public LoopDelay(MeterRegistry registry, Scheduler scheduler, Clock clock, LongSupplier cpuNanos) {
+    public LoopDelay(MeterRegistry registry, String loop, Scheduler scheduler, Clock clock, LongSupplier cpuNanos) {
         this.cpuNanos = cpuNanos;
         this.scheduler = scheduler;
         this.clock = clock;
@@ -55,6 +61,11 @@ public final class LoopDelay {
                         Duration.ofMillis(50),
                         Duration.ofMillis(200),
                         Duration.ofSeconds(1))
+                .register(registry);
+        this.overloadedSeconds = Counter.builder("kvorum.loop.overloaded")
+                .description("Time in which an event loop lagged by over 10 ms; a rate above 0.5 is an overload")
+                .baseUnit("seconds")
+                .tag("loop", loop)
                 .register(registry);
     }
 
@@ -71,7 +82,11 @@ public final class LoopDelay {
     private void sample() {
         long due = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(periodMillis);
         next = scheduler.after(periodMillis, () -> {
-            delays.record(Math.max(0, clock.nanoTime() - due), TimeUnit.NANOSECONDS);
+            long delayNanos = Math.max(0, clock.nanoTime() - due);
+            delays.record(delayNanos, TimeUnit.NANOSECONDS);
+            if (delayNanos > OVERLOAD_NANOS) {
+                overloadedSeconds.increment(BUSY_PERIOD_MILLIS / 1e3 + delayNanos / 1e9);
+            }
             choosePeriod();
             sample();
         });

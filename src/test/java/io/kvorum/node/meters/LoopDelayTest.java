@@ -14,7 +14,7 @@ class LoopDelayTest {
     private final ManualScheduler scheduler = new ManualScheduler(clock);
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
     private long cpuNanos;
-    private final LoopDelay delay = new LoopDelay(registry, scheduler, clock, () -> cpuNanos);
+    private final LoopDelay delay = new LoopDelay(registry, "home", scheduler, clock, () -> cpuNanos);
 
     private Timer delays() {
         return registry.get("kvorum.loop.delay").timer();
@@ -40,6 +40,17 @@ class LoopDelayTest {
         scheduler.runOne();
         assertThat(delays().count()).isEqualTo(2);
         assertThat(delays().totalTime(TimeUnit.MILLISECONDS)).isEqualTo(35);
+    }
+
+    @Test
+    void only_the_time_in_which_a_loop_lags_by_over_10_ms_counts_as_overloaded() {
+        delay.start();
+        for (int lateMillis : new int[] {10, 40, 2}) {
+            clock.advanceMillis(500 + lateMillis);
+            scheduler.runOne();
+        }
+
+        assertThat(registry.get("kvorum.loop.overloaded").counter().count()).isEqualTo(0.05);
     }
 
     @Test

@@ -212,6 +212,9 @@ public final class SimNode {
             return;
         }
         loop = new SimLoop(cluster.time(), random, this::drawDiskLatencyNanos, this::onUncaught);
+        if (cluster.tuning().hasLongTurns()) {
+            loop.delayTurns(this::drawTurnMillis);
+        }
         build = compatibleBuild(nextBuild);
         SimLoop incarnation = loop;
         SimBus bus = new SimBus(loop, this::onUncaught);
@@ -277,6 +280,13 @@ public final class SimNode {
                     }
                 })
                 .onComplete(up -> onStarted(), failure -> onStartFailed(incarnation, failure));
+    }
+
+    /** The rare turn of over a second begins an overload. Turns are short again before the checks at the end. */
+    private long drawTurnMillis() {
+        boolean hasEnded =
+                cluster.time().nowNanos() / 1_000_000 > cluster.settings().durationMillis();
+        return hasEnded ? 0 : random.nextInt(5) == 0 ? 1_600 : random.nextInt(300);
     }
 
     /** Does the work of a real node's {@code Supervisor}. A start that ends in a healing never completes. */

@@ -40,6 +40,8 @@ import java.util.Random;
  * seeds. Of the others, one in seventeen has two clocks that differ by more than {@code clock.maxSkewMs}, and one in five with the disk
  * engine has slow disks on all founders.
  *
+ * <p>In the simulations of plain and conditional writes, one tuned seed in eleven has long turns, so that requests wait to start.
+ *
  * <p>{@code -Dsim.tuned=false} disables tuning. Only in tuned runs do requests wait for nodes that have just started.
  *
  * @param busy the thresholds at which a node counts as busy
@@ -67,6 +69,7 @@ public record Tuning(
             BusyThresholds.DEFAULT.sections(),
             Integer.MAX_VALUE,
             BusyThresholds.DEFAULT.maxBacklogBytes(),
+            BusyThresholds.DEFAULT.starts(),
             true);
     /** No tuning: nodes have one loop, the memory engine and ample memory. */
     public static final Tuning NONE = new Tuning(TIMEOUTS_ONLY, 0, AMPLE_MEMORY, 0, ScanLimits.DEFAULT);
@@ -151,15 +154,44 @@ public record Tuning(
     /** Returns a copy in which a node can hold about four hints, and as many items queued for unresponsive peers. */
     public Tuning withSmallBacklog() {
         BusyThresholds small = new BusyThresholds(
-                busy.writes(), busy.reads(), busy.sections(), busy.silenceMillis(), BACKLOG_BYTES, busy.assignsIds());
+                busy.writes(),
+                busy.reads(),
+                busy.sections(),
+                busy.silenceMillis(),
+                BACKLOG_BYTES,
+                busy.starts(),
+                busy.assignsIds());
         return new Tuning(small, frontLoops, memory, diskPercent, scans, quotaBytes, scrubs);
     }
 
     /** Returns a copy in which neither clients nor nodes give writes ids. */
     public Tuning withoutIds() {
         BusyThresholds noIds = new BusyThresholds(
-                busy.writes(), busy.reads(), busy.sections(), busy.silenceMillis(), busy.maxBacklogBytes(), false);
+                busy.writes(),
+                busy.reads(),
+                busy.sections(),
+                busy.silenceMillis(),
+                busy.maxBacklogBytes(),
+                busy.starts(),
+                false);
         return new Tuning(noIds, frontLoops, memory, diskPercent, scans, quotaBytes, scrubs);
+    }
+
+    /** Returns a copy whose event loops have long turns, and start one request in the turn after each. */
+    public Tuning withLongTurns() {
+        BusyThresholds oneStart = new BusyThresholds(
+                busy.writes(),
+                busy.reads(),
+                busy.sections(),
+                busy.silenceMillis(),
+                busy.maxBacklogBytes(),
+                1,
+                busy.assignsIds());
+        return new Tuning(oneStart, frontLoops, memory, diskPercent, scans, quotaBytes, scrubs);
+    }
+
+    boolean hasLongTurns() {
+        return busy.starts() == 1;
     }
 
     private static MemorySettings small(long heapBytes, long slabsOffHeap) {

@@ -31,6 +31,7 @@ public final class SimLoop implements Scheduler, Background {
     /** The tasks that became due during the current pause. */
     private final Queue<Runnable> deferredTasks = new ArrayDeque<>();
 
+    private LongSupplier turnMillis = () -> 0;
     private boolean paused;
     private boolean terminated;
 
@@ -95,6 +96,16 @@ public final class SimLoop implements Scheduler, Background {
     /** Enqueues the task behind those that are already due. */
     public void enqueue(Runnable task) {
         time.schedule(0, () -> run(task));
+    }
+
+    /** Tasks take no virtual time, so an overload is imitated by a next turn that comes late. */
+    public void delayTurns(LongSupplier millis) {
+        turnMillis = millis;
+    }
+
+    @Override
+    public void nextTurn(Runnable task) {
+        after(turnMillis.getAsLong(), task);
     }
 
     @Override

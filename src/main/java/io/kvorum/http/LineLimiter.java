@@ -4,30 +4,24 @@ import io.kvorum.port.Clock;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The filter that decides which requests are logged as slow. It is rate-limited, so that logging does not slow a node
- * further when every request is slow. Used on one event loop.
+ * Limits the rate of one kind of log line. When every request is slow or refused, the log must stay readable, and must
+ * not slow the node further. Used on one event loop.
  */
-final class SlowRequests {
+final class LineLimiter {
     private static final int LINES_PER_SECOND = 10;
 
-    private final long slowNanos;
     private final Clock clock;
     private long secondBeganNanos;
     private int linesInSecond;
     private long skipped;
 
-    /** @param slowMillis 0 if no request counts as slow */
-    SlowRequests(long slowMillis, Clock clock) {
-        this.slowNanos = slowMillis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(slowMillis);
+    LineLimiter(Clock clock) {
         this.clock = clock;
         this.secondBeganNanos = clock.nanoTime();
     }
 
-    /** Whether to log a request that took the given time. */
-    boolean admit(long nanos) {
-        if (nanos < slowNanos) {
-            return false;
-        }
+    /** Returns whether to write another line, and otherwise counts it as skipped. */
+    boolean tryAcquire() {
         long now = clock.nanoTime();
         if (now - secondBeganNanos >= TimeUnit.SECONDS.toNanos(1)) {
             secondBeganNanos = now;
@@ -41,10 +35,10 @@ final class SlowRequests {
         return true;
     }
 
-    /** Returns the number of slow requests that were not logged since the last call. */
-    long takeSkipped() {
+    /** Returns the field that counts the lines skipped since the last call; empty if there were none. */
+    String takeSkippedField() {
         long taken = skipped;
         skipped = 0;
-        return taken;
+        return taken == 0 ? "" : " skipped=" + taken;
     }
 }

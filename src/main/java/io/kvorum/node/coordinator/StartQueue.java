@@ -1,0 +1,217 @@
+package io.kvorum.node.coordinator;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.kvorum.bus.BusMessage;
+import io.kvorum.bus.CoordinatorMessages.Read;
+import io.kvorum.bus.CoordinatorMessages.Write;
+import io.kvorum.bus.CoordinatorMessages.WriteTogether;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.port.Clock;
+import io.kvorum.port.Scheduler;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.WriteRequest;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Keeps the turns of an overloaded event loop short. A turn that starts all that has arrived makes the next one longer
+ * still, until the calls of peers time out behind it. So after a long turn only a few client requests start in each,
+ * and the others wait. A loop that waits for a disk or a peer turns at once, so nothing waits here for long.
+ *
+ * <p>As in CoDel, a burst may wait for most of its time, but a standing queue is kept short. Used on one event loop.
+ */
+public final class StartQueue {
+    static final long LONG_TURN_MILLIS = 40;
+
+    /** No request is refused before it has waited this long. In an overload, none waits longer. */
+    static final long SHORT_WAIT_MILLIS = 200;
+
+    /** An overload begins with the refusal of a request that has waited this long. */
+    private static final long LONG_WAIT_MILLIS = 1_000;
+
+    /** An overload ends after this time without a refusal. Clients that have backed off return sooner. */
+    static final long CALM_MILLIS = 3_000;
+
+    private static final int MAX_STARTS = 4_096;
+
+    private final Scheduler scheduler;
+    private final Clock clock;
+    private final int minStarts;
+
+    /** Writes with If-Match, such as renewals, releases and the results of {@code once}. They start first. */
+    private final Set<Waiter> finishing = new LinkedHashSet<>();
+
+    private final Set<Waiter> beginning = new LinkedHashSet<>();
+
+    /** How many of {@link #beginning} have each key. No request passes one of its own key. */
+    private final Map<String, Integer> beginningOfKey = new HashMap<>();
+
+    /** The limit of starts in a turn. A long turn resets it, and each request that ends adds one. */
+    private int limit = MAX_STARTS;
+
+    /** The starts since the last timed turn ended. A turn is timed only beyond {@link #minStarts}, which spares a light load the cost. */
+    private int started;
+
+    private boolean isTurnTimed;
+    private long turnBeganNanos;
+    private long overloadEndsNanos;
+
+    private final class Waiter {
+        final String key;
+        final long arrivedNanos = clock.nanoTime();
+        final Promise<Void> turn = Promise.promise();
+
+        /** Refuses the request while a quarter of its time is left, wherever in the queue it is. */
+        final Scheduler.Cancellable timer;
+
+        Waiter(String key, long deadlineNanos) {
+            this.key = key;
+            long timeoutMillis = NANOSECONDS.toMillis(deadlineNanos - arrivedNanos);
+            timer = scheduler.after(Math.max(SHORT_WAIT_MILLIS, timeoutMillis * 3 / 4), () -> refuse(this));
+        }
+
+        long waitedMillis() {
+            return NANOSECONDS.toMillis(clock.nanoTime() - arrivedNanos);
+        }
+    }
+
+    public StartQueue(CoordinatorService.Ports ports) {
+        this(ports.scheduler(), ports.clock(), ports.busy().starts());
+    }
+
+    StartQueue(Scheduler scheduler, Clock clock, int minStarts) {
+        this.scheduler = scheduler;
+        this.clock = clock;
+        this.minStarts = minStarts;
+        this.overloadEndsNanos = clock.nanoTime();
+    }
+
+    /**
+     * Handles a client's request in this turn or a later one, or fails with OVERLOADED. What other nodes ask for has
+     * begun there, and never waits.
+     */
+    public <A> Future<A> start(BusMessage<?> message, Supplier<Future<A>> handler) {
+        if (message instanceof Read read) {
+            return start(read.key(), read.request().deadlineNanos(), null, handler);
+        }
+        WriteRequest write = writeOrNull(message);
+        return write == null || write.forwarded()
+                ? handler.get()
+                : start(write.key(), write.deadlineNanos(), write, handler);
+    }
+
+    private <A> Future<A> start(String key, long deadlineNanos, WriteRequest writeOrNull, Supplier<Future<A>> handler) {
+        if (isEmpty() && hasRoom()) {
+            return run(handler);
+        }
+        Waiter waiter = new Waiter(key, deadlineNanos);
+        boolean isFinishing = writeOrNull != null && writeOrNull.options().contains(RequestFields.IF_MATCH);
+        if (isFinishing && !beginningOfKey.containsKey(key)) {
+            finishing.add(waiter);
+        } else {
+            beginning.add(waiter);
+            beginningOfKey.merge(key, 1, Integer::sum);
+        }
+        return waiter.turn.future().compose(turn -> {
+            if (writeOrNull != null) {
+                writeOrNull.abandonment().throwIfAbandoned();
+            }
+            return run(handler);
+        });
+    }
+
+    private static WriteRequest writeOrNull(BusMessage<?> message) {
+        if (message instanceof WriteTogether together) {
+            return together.adds().get(0);
+        }
+        return message instanceof Write write ? write.request() : null;
+    }
+
+    private boolean isEmpty() {
+        return finishing.isEmpty() && beginning.isEmpty();
+    }
+
+    /** Whether another request may start in this turn. If not, {@link #endTurn} is due. */
+    private boolean hasRoom() {
+        if (started < minStarts) {
+            return true;
+        }
+        timeTurn();
+        return started < limit && !isLongTurn();
+    }
+
+    private <A> Future<A> run(Supplier<Future<A>> handler) {
+        started++;
+        return limit == MAX_STARTS ? handler.get() : handler.get().onComplete(ended -> raiseLimit());
+    }
+
+    private void raiseLimit() {
+        limit = Math.min(limit + 1, MAX_STARTS);
+    }
+
+    private void timeTurn() {
+        if (!isTurnTimed) {
+            isTurnTimed = true;
+            turnBeganNanos = clock.nanoTime();
+            scheduler.nextTurn(this::endTurn);
+        }
+    }
+
+    private boolean isLongTurn() {
+        return clock.nanoTime() - turnBeganNanos > MILLISECONDS.toNanos(LONG_TURN_MILLIS);
+    }
+
+    private void endTurn() {
+        limit = isLongTurn() ? minStarts : limit;
+        started = 0;
+        isTurnTimed = false;
+        if (!isEmpty()) {
+            timeTurn();
+            serve(finishing);
+            serve(beginning);
+        }
+    }
+
+    private void serve(Set<Waiter> waiters) {
+        while (!waiters.isEmpty()) {
+            Waiter first = waiters.iterator().next();
+            if (isOverloaded() && first.waitedMillis() > SHORT_WAIT_MILLIS) {
+                refuse(first);
+            } else if (hasRoom()) {
+                remove(first);
+                first.turn.complete();
+            } else {
+                return;
+            }
+        }
+    }
+
+    private void remove(Waiter waiter) {
+        waiter.timer.cancel();
+        finishing.remove(waiter);
+        if (beginning.remove(waiter)) {
+            beginningOfKey.computeIfPresent(waiter.key, (key, count) -> count == 1 ? null : count - 1);
+        }
+    }
+
+    private boolean isOverloaded() {
+        return overloadEndsNanos - clock.nanoTime() > 0;
+    }
+
+    private void refuse(Waiter late) {
+        remove(late);
+        if (isOverloaded() || late.waitedMillis() > LONG_WAIT_MILLIS) {
+            overloadEndsNanos = clock.nanoTime() + MILLISECONDS.toNanos(CALM_MILLIS);
+        }
+        late.turn.fail(new KvorumException(
+                FailureCode.OVERLOADED, "The node has more requests than it can start in time; try again later"));
+    }
+}

@@ -1,0 +1,217 @@
+package io.kvorum.node.coordinator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.bus.BusMessage;
+import io.kvorum.bus.CoordinatorMessages.Read;
+import io.kvorum.bus.CoordinatorMessages.Write;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.port.Scheduler;
+import io.kvorum.request.ETags;
+import io.kvorum.request.ReadRequest;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.RequestOptions;
+import io.kvorum.request.WriteRequest;
+import io.kvorum.testing.ManualClock;
+import io.kvorum.testing.ManualScheduler;
+import io.kvorum.version.Value;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class StartQueueTest {
+    private static final int MIN_STARTS = 16;
+    private static final long TIMEOUT_MILLIS = 2_000;
+    private static final long LONG_MILLIS = StartQueue.LONG_TURN_MILLIS + 10;
+
+    private final ManualClock clock = new ManualClock();
+    private final Queue<Runnable> nextTurn = new ArrayDeque<>();
+    private final ManualScheduler timers = new ManualScheduler(clock);
+    private final Scheduler loop = new Scheduler() {
+        @Override
+        public Cancellable after(long delayMillis, Runnable task) {
+            return timers.after(delayMillis, task);
+        }
+
+        @Override
+        public void nextTurn(Runnable task) {
+            nextTurn.add(task);
+        }
+    };
+    private final StartQueue queue = new StartQueue(loop, clock, MIN_STARTS);
+
+    private final List<BusMessage<?>> started = new ArrayList<>();
+    private final List<Promise<Void>> running = new ArrayList<>();
+
+    @Test
+    void a_burst_starts_at_once_however_long_it_then_waits_for_disks_and_peers() {
+        for (int burst = 1; burst <= 3; burst++) {
+            reads(4_000, TIMEOUT_MILLIS);
+            assertThat(started).hasSize(4_000 * burst);
+            endTurnAfter(1);
+            clock.advanceMillis(5_000);
+        }
+        assertThat(nextTurn).isEmpty();
+    }
+
+    @Test
+    void a_light_load_schedules_nothing() {
+        reads(MIN_STARTS, TIMEOUT_MILLIS);
+
+        assertThat(nextTurn).isEmpty();
+    }
+
+    @Test
+    void a_turn_that_has_become_long_starts_no_more() {
+        reads(20, TIMEOUT_MILLIS);
+        clock.advanceMillis(LONG_MILLIS);
+        reads(20, TIMEOUT_MILLIS);
+
+        assertThat(started).hasSize(20);
+    }
+
+    @Test
+    void after_a_long_turn_few_start_and_each_that_ends_adds_one() {
+        haveLongTurn();
+        reads(100, TIMEOUT_MILLIS);
+        endTurnAfter(1);
+        assertThat(started).hasSize(2 * MIN_STARTS);
+
+        running.subList(0, 10).forEach(Promise::complete);
+        endTurnAfter(1);
+        assertThat(started).hasSize(3 * MIN_STARTS + 10);
+    }
+
+    @Test
+    void a_burst_may_wait_for_three_quarters_of_its_time() {
+        haveLongTurn();
+        List<Future<Void>> burst = reads(1_000, TIMEOUT_MILLIS);
+        endTurnsFor(1_450);
+        assertThat(burst).noneMatch(Future::failed);
+
+        endTurnAfter(LONG_MILLIS);
+        assertThat(burst.stream().filter(Future::failed))
+                .hasSize(1_000 - started.size())
+                .isNotEmpty()
+                .allMatch(refused -> codeOf(refused) == FailureCode.OVERLOADED);
+    }
+
+    @Test
+    void a_standing_queue_is_kept_short_until_the_overload_has_ended() {
+        haveLongTurn();
+        reads(1_000, TIMEOUT_MILLIS);
+        endTurnsFor(1_550);
+
+        List<Future<Void>> during = reads(200, TIMEOUT_MILLIS);
+        endTurnsFor(StartQueue.SHORT_WAIT_MILLIS + LONG_MILLIS);
+        assertThat(during.get(199).failed()).isTrue();
+
+        endTurnsFor(StartQueue.CALM_MILLIS);
+        List<Future<Void>> after = reads(200, TIMEOUT_MILLIS);
+        endTurnsFor(1_000);
+        assertThat(after).noneMatch(Future::failed);
+    }
+
+    @Test
+    void a_hurried_request_is_refused_in_time_and_causes_no_other_refusal() {
+        haveLongTurn();
+        List<Future<Void>> patient = reads(300, TIMEOUT_MILLIS);
+        Future<Void> hurried = reads(1, 250).get(0);
+        endTurnsFor(200);
+        assertThat(codeOf(hurried)).isEqualTo(FailureCode.OVERLOADED);
+
+        endTurnsFor(1_200);
+        assertThat(patient).noneMatch(Future::failed);
+    }
+
+    @Test
+    void a_pause_refuses_no_request_with_a_short_timeout() {
+        haveLongTurn();
+        List<Future<Void>> requests = reads(MIN_STARTS + 1, 50);
+        endTurnAfter(45);
+
+        assertThat(started).hasSameSizeAs(requests);
+    }
+
+    @Test
+    void what_has_begun_goes_first_but_passes_no_write_of_its_key() {
+        haveLongTurn();
+        reads(MIN_STARTS, TIMEOUT_MILLIS);
+        started.clear();
+        RequestOptions ifMatch = RequestOptions.NONE.with(RequestFields.IF_MATCH, ETags.ANY);
+        Write plain = new Write(put("a", RequestOptions.NONE));
+        Write behindPlain = new Write(put("a", ifMatch));
+        Write renewal = new Write(put("b", ifMatch));
+        Write forwarded = new Write(put("c", RequestOptions.NONE).asForwarded());
+        List.of(plain, behindPlain, renewal, forwarded).forEach(this::start);
+        endTurnAfter(1);
+
+        assertThat(started).containsExactly(forwarded, renewal, plain, behindPlain);
+    }
+
+    @Test
+    void a_write_whose_caller_has_hung_up_never_starts() {
+        haveLongTurn();
+        reads(MIN_STARTS, TIMEOUT_MILLIS);
+        Write write = new Write(put("a", RequestOptions.NONE).withAbandonment(() -> Optional.of("The client left")));
+        Future<Void> result = start(write);
+        endTurnAfter(1);
+
+        assertThat(started).doesNotContain(write);
+        assertThat(codeOf(result)).isEqualTo(FailureCode.DEADLINE_EXPIRED);
+    }
+
+    private void haveLongTurn() {
+        reads(MIN_STARTS + 1, TIMEOUT_MILLIS);
+        endTurnAfter(LONG_MILLIS);
+        started.clear();
+        running.clear();
+    }
+
+    private void endTurnsFor(long millis) {
+        for (long passed = 0; passed < millis; passed += LONG_MILLIS) {
+            endTurnAfter(LONG_MILLIS);
+        }
+    }
+
+    private void endTurnAfter(long millis) {
+        clock.advanceMillis(millis);
+        IntStream.range(0, timers.pendingTasks()).forEach(task -> timers.runOne());
+        if (!nextTurn.isEmpty()) {
+            nextTurn.remove().run();
+        }
+    }
+
+    private List<Future<Void>> reads(int count, long timeoutMillis) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> start(new Read(new ReadRequest("k" + i, RequestOptions.NONE, nanosIn(timeoutMillis)))))
+                .toList();
+    }
+
+    private WriteRequest put(String key, RequestOptions options) {
+        return WriteRequest.put(key, Value.text("v"), options, nanosIn(TIMEOUT_MILLIS));
+    }
+
+    private long nanosIn(long millis) {
+        return clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+
+    private Future<Void> start(BusMessage<?> message) {
+        return queue.start(message, () -> {
+            started.add(message);
+            return Future.future(running::add);
+        });
+    }
+
+    private static FailureCode codeOf(Future<?> failed) {
+        return ((KvorumException) failed.cause()).code();
+    }
+}
