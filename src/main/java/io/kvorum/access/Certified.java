@@ -6,7 +6,6 @@ package io.kvorum.access;
  * @param subject the full subject, for messages
  * @param commonName the subject's common name; null if it has none or several
  * @param isOfNode whether a cluster CA issued it for server use too. This holds for nodes, but may also hold for a client
- * @param hasHosts whether its subject alternative names include a host
  * @param notAfterMillis when it expires, which may happen while a connection is open
  */
-public record Certified(String subject, String commonName, boolean isOfNode, boolean hasHosts, long notAfterMillis) {}
+public record Certified(String subject, String commonName, boolean isOfNode, long notAfterMillis) {}

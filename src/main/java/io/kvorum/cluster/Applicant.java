@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * What a node that asks to join reports about itself, besides its id and address, and the rules for admitting that
  * node.
  *
- * @param isEmpty whether the node holds no records. A node with records keeps them, so it cannot join by a move
+ * @param isEmpty whether the node holds no records. Only a former member may join with records
  * @param n the replication factor in the node's configuration
  * @param isNExplicit whether that N was set explicitly; otherwise the node adopts the cluster's
  * @param zone the node's zone, or null if it has none
@@ -68,17 +68,14 @@ public record Applicant(boolean isEmpty, int n, boolean isNExplicit, String zone
         if (canMove && hasVoters && !hasOwnRecords && !topology.mayStillHandOver(id)) {
             return topology.apply(node);
         }
-        if (!raisesN) {
-            return topology.join(node, zone);
+        if (hasOwnRecords && (raisesN || !topology.knows(id))) {
+            throw LoneNode.refusal(id, false);
         }
-        // If the node became a member directly, it would take over the only copies of some keys.
-        throw hasOwnRecords
-                ? new KvorumException(
-                        FailureCode.MEMBER_CONFLICT,
-                        "Only an empty node can join a single-node cluster, but " + id
-                                + " already has data. Save its keys with \"kvorum export\". Then restart " + id
-                                + " with an empty --data-dir and run \"kvorum import\"")
-                : new KvorumException(FailureCode.NOT_READY, "The cluster is not ready to add a node yet");
+        if (raisesN) {
+            // If the node became a member directly, it would take over the only copies of some keys.
+            throw new KvorumException(FailureCode.NOT_READY, "The cluster is not ready to add a node yet");
+        }
+        return topology.join(node, zone);
     }
 
     /**

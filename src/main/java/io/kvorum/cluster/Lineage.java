@@ -25,8 +25,8 @@ public record Lineage(String node, Topology list) {
     /** Whether taking the seed's member list in place of this one would bring the directory into another cluster. */
     boolean isStrangerTo(Lineage seed, boolean isEmpty) {
         if (list.hasAlwaysHadOnly(node)) {
-            // A single node may join any cluster, but not in another's place.
-            return seed.hasNamesakeOf(this) && (!isEmpty || excludes(seed));
+            // An empty single node may join any cluster, but not in another's place.
+            return isEmpty ? seed.hasNamesakeOf(this) && excludes(seed) : hasOtherIdsThan(seed);
         }
         return hasOtherIdsThan(seed) && !hasBlankEntryFor(seed) && !seed.hasBlankEntryFor(this);
     }

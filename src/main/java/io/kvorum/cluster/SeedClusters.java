@@ -76,6 +76,21 @@ final class SeedClusters {
                 .findFirst();
     }
 
+    /**
+     * A seed of the cluster that this node would enter, if it has always run alone. A peer that is alone too offers no
+     * cluster, and a rival may be the one on the wrong disk. A copy from before the node's own cluster grew has the same id.
+     */
+    Optional<ProbeResult> hostOfLoneNode() {
+        if (node.stored() == null || !node.stored().hasAlwaysHadOnly(node.self().id())) {
+            return Optional.empty();
+        }
+        return seeds.stream()
+                .filter(seed -> ClusterId.mayDiffer(node.stored(), seed.topology()))
+                .filter(seed -> seed.address().equals(node.join())
+                        || (isExpected(seed) && !isRival(seed) && !seed.topology().hasAlwaysHadOnly(seed.node())))
+                .findFirst();
+    }
+
     /** A seed, if this node has lost its member list, and its settled list comes from the cluster of none of the seeds. */
     Optional<ProbeResult> stranger(Topology settled, boolean isEmpty) {
         Lineage own = new Lineage(node.self().id(), settled);
@@ -122,24 +137,10 @@ final class SeedClusters {
                 .filter(one -> one.address().equals(node.join()))
                 .findAny()
                 .orElse(null);
-        if (seed == null
-                || node.stored() == null
-                || !(hasCluster ? isForeign(seed) : hasNamesakeElsewhere(seed.topology()))) {
+        if (seed == null || !hasCluster || !isForeign(seed)) {
             return null;
         }
         return "The data directory belongs to a different cluster than the node at " + seed.address()
-                + (hasCluster
-                        ? ""
-                        : ", whose cluster already has a " + node.self().id())
-                + ". Correct cluster.join, or start the node with an empty --data-dir. To migrate the old keys, use"
-                + " \"kvorum export\" and \"kvorum import\"";
-    }
-
-    /** Whether a node that has run alone would take the place of a member that is merely down. */
-    private boolean hasNamesakeElsewhere(Topology list) {
-        return ClusterId.mayDiffer(node.stored(), list)
-                && list.isNode(node.self().id())
-                && !list.nodes().contains(node.self())
-                && !leadsHere(list);
+                + ". Correct cluster.join, or start the node with an empty --data-dir." + LoneNode.MIGRATION;
     }
 }

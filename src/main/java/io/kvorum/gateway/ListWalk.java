@@ -19,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import io.kvorum.access.Caller;
 import java.util.stream.Stream;
 
 /**
@@ -64,6 +65,17 @@ public final class ListWalk {
     /** Whether the list omits keys because the caller may not read them. */
     public boolean isPartial() {
         return partial;
+    }
+
+    /**
+     * Returns this walk if the caller may still read the rest of it. A long list asks between its pages, because the
+     * account may have changed.
+     *
+     * @throws io.kvorum.failure.KvorumException FORBIDDEN
+     */
+    public ListWalk readableBy(Caller caller) {
+        prefixes.forEach(caller::requireAllUnder);
+        return this;
     }
 
     /** Yields the next page, or null after the last page. Only the last page can be empty. */
@@ -123,7 +135,7 @@ public final class ListWalk {
     /**
      * Yields the whole response as one JSON object: either a page or the number of keys.
      *
-     * @param counting runs periodically while keys are counted, which may take minutes
+     * @param counting runs after each page of a count, which may take minutes. It ends the count by throwing
      */
     public Future<byte[]> answer(Runnable counting) {
         return options.isTrue(RequestFields.COUNT)
@@ -145,11 +157,15 @@ public final class ListWalk {
 
     private void countOn(long before, Runnable counting, Promise<Long> counted) {
         next(MAX_COUNTED)
+                .andThen((page, failure) -> {
+                    if (page != null) {
+                        counting.run();
+                    }
+                })
                 .onSuccess(page -> {
                     if (page == null) {
                         counted.complete(before);
                     } else {
-                        counting.run();
                         countOn(before + page.entries().size(), counting, counted);
                     }
                 })

@@ -15,6 +15,9 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
+import java.util.function.Consumer;
+import io.kvorum.cluster.LoneNode;
 import java.util.stream.Stream;
 
 /**
@@ -30,11 +33,16 @@ public final class ClusterCheck {
     private final PeerSettings settings;
     private final Configured configured;
     private final Members members;
+    private final Ports ports;
 
     /** The settings {@code cluster.peers} and {@code conflicts}. */
     public record Configured(List<Member> peers, ConflictPolicy conflicts) {}
 
-    public ClusterCheck(Wire wire, PeerSettings settings, Configured configured, Members members) {
+    /** The access to this node's records and its life. */
+    public record Ports(Supplier<Future<Boolean>> isEmpty, Consumer<KvorumException> stop) {}
+
+    public ClusterCheck(Wire wire, PeerSettings settings, Configured configured, Members members, Ports ports) {
+        this.ports = ports;
         this.wire = wire;
         this.settings = settings;
         this.configured = configured;
@@ -64,15 +72,31 @@ public final class ClusterCheck {
             Future<Boolean> fromHere = isCalledById && topology().hasAlwaysHadOnly(settings.self())
                     ? Future.succeededFuture(true)
                     : anyReaches(addressesOf(found.node()), found.incarnation());
-            return Future.all(fromThere, fromHere).map(both -> {
+            return Future.all(fromThere, fromHere).compose(both -> {
                 if (!fromThere.result() || !fromHere.result()) {
                     throw refusal(differentClusters(found) + ". Correct the address in cluster.peers or cluster.join,"
                             + " or remove the member that has it with \"kvorum cluster leave\"");
                 }
                 requireNoForeignDisk(peer, found);
                 requireSameConflicts(found);
-                return null;
+                return requireNoOwnRecords();
             });
+        });
+    }
+
+    /** A {@link LoneNode} that members claim stops, because clients take its answers for the cluster's. */
+    private Future<Void> requireNoOwnRecords() {
+        if (!topology().hasAlwaysHadOnly(settings.self())) {
+            return Future.succeededFuture();
+        }
+        return ports.isEmpty().get().map(isEmpty -> {
+            // A concurrent check may have let the empty node in, and the records are then the cluster's.
+            if (!isEmpty && topology().hasAlwaysHadOnly(settings.self())) {
+                KvorumException reason = LoneNode.refusal(settings.self(), true);
+                ports.stop().accept(reason);
+                throw refusal(reason.getMessage());
+            }
+            return null;
         });
     }
 
@@ -117,6 +141,9 @@ public final class ClusterCheck {
                     && topology().isNode(found.node())
                     && !found.node().equals(node.id())) {
                 throw cannotAdd(node, "the address " + node.address() + " is already used by " + found.node());
+            }
+            if (found.hasOwnRecords() && ClusterId.mayDiffer(topology(), found.topology())) {
+                throw LoneNode.refusal(node.id(), false);
             }
             if (node.id().equals(found.node())) {
                 StatedConflicts.of(topology())

@@ -43,6 +43,9 @@ public final class InternalHeaders {
     /** In the response to a probe: the node's {@code conflicts}, unless it is new and would adopt its cluster's. */
     public static final String CONFLICTS = "X-Kvorum-Conflicts";
 
+    /** In the response to a probe: present if the node has always run alone, and holds records. */
+    public static final String OWN_RECORDS = "X-Kvorum-Own-Records";
+
     /** The id of a call, by which the receiver avoids executing a duplicate of a call that must run only once. */
     public static final String CALL = "X-Kvorum-Call";
 

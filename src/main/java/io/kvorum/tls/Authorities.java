@@ -74,7 +74,6 @@ final class Authorities {
                         Certificates.subject(own),
                         Certificates.commonName(own),
                         isOfNode,
-                        Certificates.hasHosts(own),
                         Certificates.end(own).toEpochMilli())
                 : null;
     }

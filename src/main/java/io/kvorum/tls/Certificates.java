@@ -77,24 +77,10 @@ public final class Certificates {
         }
     }
 
-    /** Whether the subject alternative names include any DNS name or IP address. */
-    static boolean hasHosts(X509Certificate certificate) {
-        return alternativeNames(certificate)
-                .anyMatch(name -> (DNS_NAME.equals(name.get(0)) || IP_ADDRESS.equals(name.get(0)))
-                        && !name.get(1).toString().isBlank());
-    }
-
     /** Whether a subject alternative name matches the host. */
     static boolean names(X509Certificate certificate, String host) {
         return alternativeNames(certificate)
                 .anyMatch(name -> means(name.get(0), name.get(1).toString(), host));
-    }
-
-    /** Whether the certificate passes host name verification. Without a DNS name in it, the JDK falls back to the common name. */
-    public static boolean isFor(X509Certificate certificate, String host) {
-        return names(certificate, host)
-                || (alternativeNames(certificate).noneMatch(name -> DNS_NAME.equals(name.get(0)))
-                        && host.equalsIgnoreCase(commonName(certificate)));
     }
 
     private static Stream<List<?>> alternativeNames(X509Certificate certificate) {

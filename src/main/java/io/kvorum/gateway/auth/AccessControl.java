@@ -31,7 +31,6 @@ public final class AccessControl {
     private final Audit audit;
     private final FailedLogins failedLogins;
     private final Handovers handovers;
-    private final ClientNames clientNames = new ClientNames();
     private final Signatures signatures;
     private final Jwts jwts;
     private final MeterRegistry meters;
@@ -111,7 +110,6 @@ public final class AccessControl {
 
     private synchronized void take(Accounts now) {
         Accounts before = accounts;
-        clientNames.take(now);
         accounts = now;
         // The flag is never reset, because a file emptied by mistake must not turn access control off.
         if (!now.isEmpty() && !hasAccounts) {
@@ -224,11 +222,6 @@ public final class AccessControl {
 
     Accounts accounts() {
         return accounts;
-    }
-
-    /** Whether an account has this common name, or has had it since the node started. */
-    public boolean isClientName(String commonName) {
-        return clientNames.contains(commonName);
     }
 
     /** Whether a node that is not yet a member must have the cluster secret, whatever its certificate. */

@@ -4,6 +4,7 @@ import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Topology;
 import io.kvorum.replication.Layout;
+import io.kvorum.cluster.Claim;
 import io.kvorum.replication.transfer.ReadGate;
 
 /** What the coordinator has published about this node and its cluster, as the routes read it. Callable from any thread. */
@@ -25,6 +26,9 @@ public interface PublishedState {
 
     /** Reports that a call of the given node is being served. */
     default void heardFrom(String node) {}
+
+    /** Reports a call that took this node for a member, while it has no cluster. */
+    default void claimedBy(Claim caller) {}
 
     /** Reports a request for keys, from a client or from its coordinator. Copies yield to such requests. */
     default void countRequest() {}

@@ -42,7 +42,7 @@ public final class Guard {
         this.pages = new BrowserPolicy(config, topology);
         this.authenticator = new Authenticator(control, clock);
         this.members = new MemberAuthorization(config.node().id(), topology, control.handovers());
-        this.proof = new NodeProof(control, config.tls().nodeCommonName(), topology);
+        this.proof = new NodeProof(config, control, topology);
     }
 
     public AccessControl control() {
@@ -90,10 +90,13 @@ public final class Guard {
         }
         Optional<String> certificateError = Optional.empty();
         if (certified != null && need.isForNodes()) {
-            String id = proof.claimedId(certified, request.getHeader(InternalHeaders.NODE));
-            certificateError = proof.objection(certified, id, state, need);
+            String id = NodeProof.claimedId(certified, request.getHeader(InternalHeaders.NODE));
+            certificateError = proof.objection(certified, id);
             if (certificateError.isEmpty()) {
                 return Caller.node(id);
+            }
+            if (proof.mayBeMember(certified, id, need)) {
+                return Caller.ANYBODY;
             }
         }
         boolean isForNodesOnly = need.isForNodesOnly();
@@ -128,10 +131,7 @@ public final class Guard {
         }
         TlsState state = tls == TlsMode.OFF ? null : TlsState.of(request.connection());
         Certified certified = checkCertificate(state, request, need);
-        return isSigned
-                || (certified != null
-                        && id.equals(proof.claimedId(certified, id))
-                        && proof.objection(certified, id, state, need).isEmpty());
+        return isSigned || (certified != null && proof.objection(certified, id).isEmpty());
     }
 
     /**

@@ -31,15 +31,6 @@ final class MemberAuthorization {
     /** Throws {@link KvorumException} FORBIDDEN unless the node may make this request. */
     void require(Caller node, Need need, HttpServerRequest request) {
         String id = node.name();
-        String named = request.getHeader(InternalHeaders.NODE);
-        if (named != null && !named.equals(id)) {
-            throw new KvorumException(
-                    FailureCode.FORBIDDEN,
-                    "The calling node's id does not match its certificate, which was issued to " + id + "."
-                            + " Use a certificate with node.id as its common name,"
-                            + " or give all nodes the same access.clusterSecretFile",
-                    Map.of("right", Need.OF_MEMBERS));
-        }
         Topology known = topology.get();
         // A node that knows no members yet reveals nothing but that fact, so it can admit any node.
         if (known == null || known.isNode(id) || id.equals(self)) {

@@ -106,7 +106,7 @@ final class CallerSync {
         });
     }
 
-    private static String checkAddress(String address) {
+    static String checkAddress(String address) {
         try {
             return new Member("sender", address).address();
         } catch (IllegalArgumentException e) {

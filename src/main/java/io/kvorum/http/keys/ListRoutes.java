@@ -54,9 +54,14 @@ public final class ListRoutes {
         boolean isStream = lines > json;
         ListWalk walk = walk(exchange, options);
         return isStream && !options.isTrue(RequestFields.COUNT)
-                ? new Lines(walk, options.get(RequestFields.LIMIT)).answer()
-                : walk.answer(exchange::keepOpen)
+                ? new Lines(exchange, walk, options.get(RequestFields.LIMIT)).answer()
+                : walk.answer(() -> continueCount(exchange, walk))
                         .map(body -> Answer.of(200, isStream ? MediaType.NDJSON_IN_UTF8 : MediaType.JSON_NAME, body));
+    }
+
+    private static void continueCount(Exchange exchange, ListWalk walk) {
+        exchange.withCurrentRights(walk::readableBy);
+        exchange.keepOpen();
     }
 
     /** Responds with one page of keys, and with those of their values that the caller does not have yet. */
@@ -67,7 +72,7 @@ public final class ListRoutes {
         ListWalk walk = walk(exchange, options.with(RequestFields.VALUES, true));
         exchange.requireBody();
         return exchange.body(BackupPageJson.MAX_REQUEST_BYTES)
-                .compose(body -> walk.backupPage(BackupPageJson.request(body)))
+                .compose(body -> exchange.withCurrentRights(walk::readableBy).backupPage(BackupPageJson.request(body)))
                 .map(lines -> Answer.of(200, MediaType.NDJSON_IN_UTF8, lines));
     }
 
@@ -83,19 +88,29 @@ public final class ListRoutes {
     private static final class Lines {
         private static final int PAGE_KEYS = 1_000;
 
+        private final Exchange exchange;
         private final ListWalk walk;
         private long left;
         private boolean isMarked;
 
         /** @param limit the maximum number of keys; null for all */
-        Lines(ListWalk walk, Long limit) {
+        Lines(Exchange exchange, ListWalk walk, Long limit) {
+            this.exchange = exchange;
             this.walk = walk;
             this.left = limit == null ? Long.MAX_VALUE : limit;
         }
 
         /** Reads the first page before responding, so that a list that cannot start gets the status of its failure. */
         Future<Answer> answer() {
-            return next().map(first -> Answer.stream(MediaType.NDJSON_IN_UTF8, first, this::next));
+            return next().map(first -> Answer.stream(MediaType.NDJSON_IN_UTF8, first, this::nextIfAllowed));
+        }
+
+        /** A slow reader can keep the list open for long after its account has changed. */
+        private Future<byte[]> nextIfAllowed() {
+            return Future.succeededFuture().compose(now -> {
+                exchange.withCurrentRights(walk::readableBy);
+                return next();
+            });
         }
 
         private Future<byte[]> next() {

@@ -2,7 +2,6 @@ package io.kvorum.http.server;
 
 import io.kvorum.access.Certified;
 import io.kvorum.runtime.VertxNetty;
-import io.kvorum.tls.Certificates;
 import io.kvorum.tls.NodeCredentials;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
@@ -48,11 +47,6 @@ public final class TlsState {
             judgedBy = inForce;
         }
         return certified;
-    }
-
-    /** Whether the caller's certificate would be valid for a server at this host. */
-    public boolean isCertificateFor(String host) {
-        return !chain.isEmpty() && Certificates.isFor(chain.get(0), host);
     }
 
     /** Whether the caller presented no certificate, and this node would have ignored one with an Ed25519 key. */

@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.cluster.Claim;
 import java.util.function.Supplier;
 
 /**
@@ -39,6 +41,8 @@ public final class NodeView implements PublishedState {
     private final LongAdder requests = new LongAdder();
     private final Promise<Void> restartRequired = Promise.promise();
     private final Promise<Void> checkRequired = Promise.promise();
+    private final Promise<KvorumException> refusal = Promise.promise();
+    private volatile Claim claim;
     private volatile BooleanSupplier isExcluded = () -> false;
     private volatile Supplier<WriteProgress> store = () -> WriteProgress.IDLE;
     private volatile Supplier<Quotas> quotas = () -> Quotas.NONE;
@@ -87,6 +91,27 @@ public final class NodeView implements PublishedState {
     @Override
     public void heardFrom(String caller) {
         silences.end(caller);
+    }
+
+    @Override
+    public void claimedBy(Claim caller) {
+        if (claim == null || caller.isProven()) {
+            claim = caller;
+        }
+    }
+
+    /** A node that has called this one by its id before it had a cluster; null if none has. */
+    public Claim claim() {
+        return claim;
+    }
+
+    /** Publishes that the node must stop, because it may not enter the cluster that lists it. */
+    public void showRefusal(KvorumException reason) {
+        refusal.tryComplete(reason);
+    }
+
+    public Future<KvorumException> refusal() {
+        return refusal.future();
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.kvorum.storage.StorageException;
 import java.io.IOException;
 import java.util.List;
 import org.slf4j.Logger;
+import io.kvorum.cluster.LoneNode;
 import org.slf4j.LoggerFactory;
 
 /** Reconciles the state files with the cluster that a starting node has found. */
@@ -112,11 +113,7 @@ public final class StartingFiles {
      */
     private static void forgetOwnCluster(StoredState stored, String id) throws IOException {
         if (!stored.isEmpty()) {
-            throw new StorageException(
-                    StorageException.Kind.WRONG_CLUSTER,
-                    "Cannot join a cluster because the data directory of " + id + " already contains keys."
-                            + " Save them with \"kvorum export\", join with an empty --data-dir,"
-                            + " then run \"kvorum import\"");
+            throw LoneNode.refusal(id, true);
         }
         stored.directory().deleteDurably(StateFile.VOTER);
     }

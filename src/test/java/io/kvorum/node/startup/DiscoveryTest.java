@@ -78,6 +78,7 @@ class DiscoveryTest {
                 new ConflictSetting(KvorumConfig.defaults()),
                 Topology.NONE,
                 true,
+                null,
                 new OldMembers(Level.OLDEST.number(), false, time.clock()),
                 new SeedProbe(
                         this::answer,

@@ -440,6 +440,7 @@ public final class SimNode {
 
     private void onFatal(SimLoop incarnation, Throwable cause) {
         cluster.log(() -> id + ": stops, " + cause);
+        startFailure = cause;
         incarnation.enqueue(() -> {
             if (incarnation == loop) {
                 kill();
@@ -549,7 +550,7 @@ public final class SimNode {
                 && process.voting().state().equals(VotingStatus.READY);
     }
 
-    /** Why the latest start failed; null if the node has been up since. */
+    /** Why the latest start failed, or the node stopped itself; null if the node has been up since. */
     public Throwable startFailure() {
         return startFailure;
     }

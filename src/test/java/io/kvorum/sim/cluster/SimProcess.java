@@ -145,6 +145,7 @@ public final class SimProcess {
                 () -> Long.MAX_VALUE,
                 busy);
         this.view = new NodeView(config.node().id());
+        view.refusal().onSuccess(listener::fatal);
         NodeBus ofServer = busOfAnyServer();
         this.gateway = new Gateway(
                 ofServer, conflicts::config, clock, loop, new Admission(Integer.MAX_VALUE, () -> Long.MAX_VALUE));
