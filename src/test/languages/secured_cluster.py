@@ -1,6 +1,7 @@
 """Five nodes with TLS, accounts and default timeouts, whose members change. Nodes with an even number use the disk engine."""
 
 import asyncio
+import os
 import shutil
 import ssl
 from pathlib import Path
@@ -16,6 +17,8 @@ FOUNDERS = ["node3", "node4", "node5", *PERMANENT]
 
 async def make_secrets(secrets: Path) -> None:
     await output_of("deploy/make-certificates", secrets, *FOUNDERS)
+    (secrets / "cluster.secret").touch(0o600)
+    (secrets / "cluster.secret").write_text(os.urandom(32).hex())
     for account, rights in {"application": ["--read", "", "--write", ""], "operator": ["--all"]}.items():
         token = await output_of(*JAVA, *KVORUM, "token", "create", account, *rights, "--file", secrets / "accounts.json")
         file = secrets / f"{account}.token"
@@ -52,6 +55,7 @@ class SecuredCluster(Nodes):
             "http.advertised": self._address(node),
             "log.requests": "errors",
             "access.accountsFile": self._secrets / "accounts.json",
+            "access.clusterSecretFile": self._secrets / "cluster.secret",
             "tls.mode": "required",
             "tls.authoritiesFile": self._secrets / "ca.pem",
             "tls.certificateFile": self._secrets / f"{node}.pem",

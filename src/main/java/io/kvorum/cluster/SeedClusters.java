@@ -87,7 +87,9 @@ final class SeedClusters {
         return seeds.stream()
                 .filter(seed -> ClusterId.mayDiffer(node.stored(), seed.topology()))
                 .filter(seed -> seed.address().equals(node.join())
-                        || (isExpected(seed) && !isRival(seed) && !seed.topology().hasAlwaysHadOnly(seed.node())))
+                        || (isExpected(seed)
+                                && !isRival(seed)
+                                && !seed.topology().hasAlwaysHadOnly(seed.node())))
                 .findFirst();
     }
 

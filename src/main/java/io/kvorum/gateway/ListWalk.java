@@ -1,5 +1,6 @@
 package io.kvorum.gateway;
 
+import io.kvorum.access.Caller;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.port.Clock;
@@ -19,7 +20,6 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
-import io.kvorum.access.Caller;
 import java.util.stream.Stream;
 
 /**

@@ -2,6 +2,7 @@ package io.kvorum.peer;
 
 import io.kvorum.cluster.ClusterId;
 import io.kvorum.cluster.Lineage;
+import io.kvorum.cluster.LoneNode;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.PeerIdentity;
 import io.kvorum.cluster.ProbeResult;
@@ -15,9 +16,8 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import java.util.function.Consumer;
-import io.kvorum.cluster.LoneNode;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**

@@ -24,7 +24,15 @@ class ApplicantTest {
     void only_an_empty_node_comes_by_a_move_and_only_when_one_can_be_elected() {
         assertThat(EMPTY.admittedTo(THREE, NEW, 3, true, false).joining()).containsExactly(NEW);
         assertThat(EMPTY.admittedTo(THREE, NEW, 3, false, false).members()).contains(NEW);
-        assertThat(FILLED.admittedTo(THREE, NEW, 3, true, false).members()).contains(NEW);
+    }
+
+    @Test
+    void only_a_former_member_may_bring_records() {
+        assertThat(FILLED.admittedTo(THREE.join(NEW).leave("d"), NEW, 3, true, false)
+                        .members())
+                .contains(NEW);
+        assertThatThrownBy(() -> FILLED.admittedTo(THREE, NEW, 3, true, false))
+                .hasMessageContainingAll("Only an empty node can join", "replaces the cluster's values");
     }
 
     @Test
@@ -64,7 +72,7 @@ class ApplicantTest {
         assertThatThrownBy(() -> EMPTY.admittedTo(alone, NEW, 1, false, true))
                 .hasMessageContaining("not ready to add a node yet");
         assertThatThrownBy(() -> FILLED.admittedTo(alone, NEW, 1, true, true))
-                .hasMessageContaining("Only an empty node can join a single-node cluster")
+                .hasMessageContaining("Only an empty node can join a cluster")
                 .hasMessageContaining(" has data");
     }
 

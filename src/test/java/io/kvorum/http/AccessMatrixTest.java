@@ -152,7 +152,8 @@ class AccessMatrixTest {
                                 .issue(caller, NODES.get(caller), builder -> builder.addExtendedKeyUsageServerAuth()
                                         .addSanDnsName("localhost"))
                         : null;
-                assertColumn(nodes, caller, caller, own.clientContext(shown).getSocketFactory());
+                String column = caller.equals("newcomer") ? "nobody" : caller;
+                assertColumn(nodes, caller, column, own.clientContext(shown).getSocketFactory());
             }
             assertColumn(
                     nodes,

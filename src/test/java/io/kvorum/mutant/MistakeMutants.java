@@ -59,6 +59,12 @@ final class MistakeMutants {
             Mutant.of("missing-file-selects-lww", "A node that has lost `siblings.json` drops its siblings.")
                     .in("node/state/ConflictSetting.java", " && !statesSiblings(list)", "")
                     .caughtByTest("sim.mistakes.ConflictsSchedulesTest", INTACT),
+            Mutant.of("lone-node-starts-with-records", "A node that has run alone takes its records to its seeds.")
+                    .in("cluster/BootstrapDecision.java", "seed -> !isEmpty", "seed -> false")
+                    .caughtByTest("sim.mistakes.LoneNodeSchedulesTest", CAREFUL),
+            Mutant.of("lone-node-claimed-with-records", "Members merge with a node that has run alone in their place.")
+                    .in("peer/ClusterCheck.java", "if (!isEmpty && ", "if (false && ")
+                    .caughtByTest("sim.mistakes.LoneNodeSchedulesTest", CAREFUL),
             Mutant.of("foreign-disk-passes-as-survivor", "A cluster merges with a node on another cluster's disk.")
                     .in("peer/ClusterCheck.java", "requireNoForeignDisk(peer, found);", "")
                     .caughtByTest("sim.mistakes.ForeignDiskSchedulesTest", CAREFUL));

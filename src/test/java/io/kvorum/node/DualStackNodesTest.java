@@ -12,6 +12,7 @@ import io.kvorum.config.SocketTransport;
 import io.kvorum.testing.Configs;
 import io.kvorum.testing.FreePorts;
 import io.kvorum.testing.NeedsIpv6;
+import io.kvorum.testing.TestAccounts;
 import io.kvorum.testing.TestAuthority;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
@@ -82,6 +83,7 @@ class DualStackNodesTest {
                 "http.port=" + advertised.substring(advertised.lastIndexOf(':') + 1),
                 "http.advertised=" + advertised,
                 "access.refuseOpen=false",
+                "access.clusterSecretFile=" + TestAccounts.write(directory.resolve(id + ".secret"), "s".repeat(32)),
                 "quorum.n=3",
                 cluster));
         nodes.add(Node.start(vertx, Configs.of(settings.toArray(String[]::new)), false));

@@ -2,9 +2,12 @@ package io.kvorum.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.failure.KvorumException;
 import io.kvorum.testing.Futures;
+import io.kvorum.testing.Http;
 import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.TestNodes;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -77,6 +80,21 @@ class JoiningNodesTest {
         nodes.join("node3", "node1");
 
         assertThreeCopies();
+    }
+
+    @Test
+    void a_lone_node_with_records_stops_when_a_cluster_claims_it() {
+        nodes.stop("node1");
+        startAlone("node2");
+        JsonObject member = JsonObject.of("id", "node1", "address", nodes.address("node1"));
+        assertThat(Http.post(nodes.url("node2", "/cluster/join"), member).status())
+                .isEqualTo(200);
+
+        nodes.startWithoutAwaitingPeers("node1");
+
+        assertThat(Futures.awaitFailure(nodes.node("node1").failure(), KvorumException.class))
+                .hasMessageContainingAll("Only an empty node can join", "already has a node1");
+        assertThat(api("node2").get("key", "").status()).isNotEqualTo(200);
     }
 
     @Test

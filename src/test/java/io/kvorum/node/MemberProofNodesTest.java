@@ -10,6 +10,7 @@ import io.kvorum.testing.LoggedLines;
 import io.kvorum.testing.TestAccounts;
 import io.kvorum.testing.TestAuthority;
 import io.kvorum.testing.TestNodes;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,10 +87,19 @@ class MemberProofNodesTest {
         return IntStream.range(0, KEYS).allMatch(key -> get(id, "/kv/k" + key).status() == 200);
     }
 
+    private void addSecondAsAdmin() {
+        JsonObject member = JsonObject.of("id", "node2", "address", nodes.address("node2"));
+        Http.post(nodes.url("node1", "/cluster/join"), member, AUTH, root);
+    }
+
     private void startTwoWithKeys() {
         as("node1", "a").startWithoutAwaitingPeers("node1");
         IntStream.range(0, KEYS).forEach(key -> Http.put(nodes.url("node1", "/kv/k" + key), "v", AUTH, root));
-        await(as("node2", "a").joinAsync("node2", "node1"));
+        Future<Node> start = as("node2", "a").joinAsync("node2", "node1");
+        if (authority != null) {
+            addSecondAsAdmin();
+        }
+        await(start);
         nodes.awaitMember("node2");
         eventually(() -> readsAll("node2"));
     }
@@ -114,11 +124,7 @@ class MemberProofNodesTest {
                 .isEqualTo(503);
         eventually(() -> get("node1", "/kv/k0?r=linearizable").status() == 200);
 
-        Http.post(
-                nodes.url("node1", "/cluster/join"),
-                new JsonObject().put("id", "node2").put("address", nodes.address("node2")),
-                AUTH,
-                root);
+        addSecondAsAdmin();
         eventually(() -> readsAll("node2"));
     }
 

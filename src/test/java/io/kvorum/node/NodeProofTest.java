@@ -8,7 +8,7 @@ import io.kvorum.access.Account;
 import io.kvorum.access.Rights;
 import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.protocol.InternalHeaders;
-import io.kvorum.testing.LoggedLines;
+import io.kvorum.testing.FreePorts;
 import io.kvorum.testing.RawHttp;
 import io.kvorum.testing.RawHttp.Response;
 import io.kvorum.testing.TestAccounts;
@@ -18,9 +18,9 @@ import io.kvorum.testing.TestNodes;
 import io.kvorum.tls.NodeCredentials;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.pkitesting.CertificateBuilder;
+import io.vertx.core.Future;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -68,11 +68,6 @@ class NodeProofTest {
         return "access.clusterSecretFile=" + TestAccounts.write(directory.resolve("secret"), "s".repeat(32));
     }
 
-    private void account(String commonName, Instant expires, boolean revoked) {
-        accounts.put(
-                new Account(commonName, null, commonName, Rights.of(List.of("read:shop/")), expires, revoked, null));
-    }
-
     private Response ask(Issued shown, String method, String target, String body, String... headers) {
         List<String> all = new ArrayList<>(List.of(headers));
         all.addAll(List.of("Content-Type", "application/json", InternalHeaders.CLUSTER, "kvorum"));
@@ -108,37 +103,47 @@ class NodeProofTest {
         Awaitility.await().atMost(Duration.ofSeconds(60)).until(holds);
     }
 
+    private void addByAdmin(Issued second) {
+        Future<Node> start = with(second).joinAsync("node2", "node1");
+        String member = "{\"id\":\"node2\",\"address\":\"" + nodes.address("node2") + "\"}";
+        assertThat(ask(ops, "POST", "/cluster/join", member).status()).isEqualTo(200);
+        await(start);
+    }
+
     private void awaitWriteToBoth() {
         eventually(() -> ask(ops, "PUT", "/kv/k", "{\"value\":\"v\"}").status() == 200);
     }
 
     @Test
     @Tag("medium")
-    void a_clients_certificate_with_both_usages_is_no_node_whatever_becomes_of_its_account() {
-        account("till", null, false);
-        account("revoked", null, true);
-        account("expired", Instant.EPOCH, false);
-        account("node1", null, false);
-        with(authority.node("node1")).startWithoutAwaitingPeers("node1");
+    void a_certificate_proves_only_a_node_that_the_member_list_or_the_peers_name() {
+        accounts.put(new Account("till", null, "till", Rights.of(List.of("read:shop/")), null, false, null));
+        Issued own = authority.node("node1");
+        with(own).startWithoutAwaitingPeers("node1");
 
-        assertThat(look(authority.node("node2")).status()).as("a new node").isEqualTo(200);
-        assertNoNode(authority.node("till"), "till", 403, "former client account");
-        assertNoNode(authority.node("revoked"), "revoked", 401, "has been revoked");
-        assertNoNode(authority.node("expired"), "expired", 401, "expired at");
-        assertNoNode(authority.node("hostless", builder -> builder), "hostless", 401, "needs a host name");
-        assertNoNode(
-                authority.issue("namesake", "node1", builder -> builder.addExtendedKeyUsageServerAuth()
-                        .addSanDnsName("app")),
-                "node1",
-                403,
-                "former client account");
+        assertNoNode(authority.node("billing"), "billing", 401, "kvorum cluster join billing HOST:PORT");
+        assertNoNode(authority.node("till"), "till", 403, "A certificate alone admits no new node");
+        assertThat(look(authority.node("node2")).status()).isEqualTo(401);
 
-        try (LoggedLines log = LoggedLines.of("io.kvorum.gateway.auth.ClientNames")) {
-            new TestAccounts(directory.resolve("accounts.json")).bearer("other", "monitor");
-            eventually(() -> log.all().toString().contains("CN=till was deleted"));
-        }
-        eventually(() -> look(ops).status() == 401);
-        assertNoNode(authority.node("till"), "till", 401, "former client account");
+        nodes.stop("node1");
+        with(own, "cluster.peers=node2=localhost:" + FreePorts.allocate(1).get(0))
+                .startWithoutAwaitingPeers("node1");
+        assertThat(look(authority.node("node2")).status()).isEqualTo(200);
+    }
+
+    @Test
+    @Tag("medium")
+    void a_node_without_members_tells_any_certificate_so_but_takes_none_for_proof() {
+        with(
+                        authority.node("node1"),
+                        "cluster.peers=node2=localhost:" + FreePorts.allocate(1).get(0))
+                .startWithoutAwaitingPeers("node1");
+        Issued stranger = authority.node("billing");
+
+        assertThat(ask(stranger, "GET", "/internal/ping", null).json().getString("code"))
+                .isEqualTo("not_ready");
+        assertThat(ask(stranger, "GET", "/internal/fetch/k", null).status()).isEqualTo(401);
+        assertThat(lookAs("node2", stranger).text()).contains("does not match its certificate");
     }
 
     @Test
@@ -167,7 +172,8 @@ class NodeProofTest {
 
         assertThat(lookAs("node1", shared).status()).isEqualTo(200);
         assertThat(lookAs("node2", shared).status()).isEqualTo(200);
-        assertThat(lookAs("node2", authority.node("node2")).status()).isEqualTo(200);
+        assertThat(lookAs("node1", authority.node("node1")).status()).isEqualTo(200);
+        assertThat(lookAs("node2", authority.node("node2")).text()).contains("admits no new node");
         assertThat(lookAs("node1", authority.node("node2")).text()).contains("does not match its certificate");
         assertThat(lookAs("node1", authority.client("all")).text()).contains("is not valid for a node");
         assertThat(lookAs("node1", clients.node("all")).text()).contains("is not valid for a node");
@@ -177,16 +183,6 @@ class NodeProofTest {
         assertThat(ask(shared, "GET", "/kv/k", null, InternalHeaders.NODE, "node1")
                         .status())
                 .isEqualTo(401);
-    }
-
-    @Test
-    void an_account_with_the_shared_name_keeps_new_nodes_out_but_no_member() {
-        account("all", null, false);
-        Issued shared = authority.node("all");
-        with(shared, "tls.nodeCommonName=all").startWithoutAwaitingPeers("node1");
-
-        assertThat(lookAs("node1", shared).status()).isEqualTo(200);
-        assertThat(lookAs("node2", shared).text()).contains("former client account");
     }
 
     @Tag("long")
@@ -201,17 +197,14 @@ class NodeProofTest {
 
     @Tag("long")
     @Test
-    void a_new_node_joins_and_stays_when_an_account_gets_its_name() {
+    void without_a_secret_a_node_joins_once_an_admin_adds_it_and_returns_on_an_empty_disk() {
+        Issued second = authority.node("node2");
         with(authority.node("node1")).startWithoutAwaitingPeers("node1");
-        await(with(authority.node("node2")).joinAsync("node2", "node1"));
+        addByAdmin(second);
         awaitWriteToBoth();
 
-        try (LoggedLines log = LoggedLines.of("io.kvorum.http.guard.NodeProof")) {
-            account("node1", null, true);
-            nodes.fastForwardUntil(
-                    Duration.ofSeconds(10),
-                    () -> log.all().toString().contains("Member node1 may be a client posing as a node, because the"));
-        }
+        nodes.stop("node2");
+        with(second, "node.dataDir=" + directory.resolve("new-disk")).rejoinWithoutAwaitingPeers("node2", "node1");
 
         awaitWriteToBoth();
     }
@@ -235,7 +228,7 @@ class NodeProofTest {
         Issued second = authority.node("node2");
         Issued first = authority.node("node1");
         with(first).startWithoutAwaitingPeers("node1");
-        await(with(second).joinAsync("node2", "node1"));
+        addByAdmin(second);
         nodes.awaitMember("node2");
 
         nodes.stop("node1");

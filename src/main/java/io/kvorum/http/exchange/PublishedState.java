@@ -1,10 +1,10 @@
 package io.kvorum.http.exchange;
 
+import io.kvorum.cluster.Claim;
 import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Topology;
 import io.kvorum.replication.Layout;
-import io.kvorum.cluster.Claim;
 import io.kvorum.replication.transfer.ReadGate;
 
 /** What the coordinator has published about this node and its cluster, as the routes read it. Callable from any thread. */

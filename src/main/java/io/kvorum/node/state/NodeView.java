@@ -1,5 +1,6 @@
 package io.kvorum.node.state;
 
+import io.kvorum.cluster.Claim;
 import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.MemberSilences;
@@ -8,6 +9,7 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.status.FuturePromises;
 import io.kvorum.cluster.status.HealingStatus;
 import io.kvorum.cluster.status.OldFilesStatus;
+import io.kvorum.failure.KvorumException;
 import io.kvorum.http.exchange.PublishedState;
 import io.kvorum.http.health.ServingCheck;
 import io.kvorum.replication.Layout;
@@ -23,8 +25,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
-import io.kvorum.failure.KvorumException;
-import io.kvorum.cluster.Claim;
 import java.util.function.Supplier;
 
 /**

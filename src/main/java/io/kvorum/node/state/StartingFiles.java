@@ -5,6 +5,7 @@ import io.kvorum.cluster.CleanupReports;
 import io.kvorum.cluster.CopyPositions;
 import io.kvorum.cluster.DataLossCheck;
 import io.kvorum.cluster.Incarnations;
+import io.kvorum.cluster.LoneNode;
 import io.kvorum.cluster.Rejoin;
 import io.kvorum.cluster.StartingState;
 import io.kvorum.cluster.Topology;
@@ -17,7 +18,6 @@ import io.kvorum.storage.StorageException;
 import java.io.IOException;
 import java.util.List;
 import org.slf4j.Logger;
-import io.kvorum.cluster.LoneNode;
 import org.slf4j.LoggerFactory;
 
 /** Reconciles the state files with the cluster that a starting node has found. */

@@ -143,7 +143,7 @@ final class StartingTopology {
         if (cluster.join() == null && cluster.peers().isEmpty() && !unlisted.isEmpty()) {
             LOG.warn(
                     "This node belongs to a cluster, but has neither cluster.join nor cluster.peers. If it ever loses its"
-                            + " disk, it will start alone and answer that keys do not exist. Add \"--join {}\" to its command line",
+                            + " disk, it may start alone and answer that keys do not exist. Add \"--join {}\" to its command line",
                     topology.find(unlisted.get(0)).orElseThrow().address());
         } else if (cluster.join() != null && topology.nodes().size() > 1) {
             LOG.info(

@@ -87,10 +87,12 @@ class GrowingUnderLoadTest extends CliTest {
     @Test
     void with_tls_and_accounts_one_node_becomes_three_and_the_first_leaves() throws IOException {
         authority = new TestAuthority(directory.resolve("tls"));
+        String secret = "access.clusterSecretFile=" + TestAccounts.write(directory.resolve("secret"), "s".repeat(32));
         TestAccounts accounts = new TestAccounts(directory.resolve("accounts.json"));
         token = accounts.bearer("all", null, Rights.ALL).substring("Bearer ".length());
         nodes.withPerNode(id -> Stream.concat(
-                        authority.settings("required", authority.node(id)).stream(), Stream.of(accounts.setting()))
+                        authority.settings("required", authority.node(id)).stream(),
+                        Stream.of(accounts.setting(), secret))
                 .toList());
         growFromOneToThree();
 

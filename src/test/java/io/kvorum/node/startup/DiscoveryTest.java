@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cluster.Applicant;
 import io.kvorum.cluster.BootstrapDecision;
+import io.kvorum.cluster.Claim;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
@@ -48,6 +49,7 @@ class DiscoveryTest {
     private final VirtualTime time = new VirtualTime();
     private final List<Wire.Call> calls = new ArrayList<>();
     private final Map<String, Function<Wire.Call, Future<Wire.Reply>>> world = new HashMap<>();
+    private Claim claim;
 
     private record Reply(int status, Map<String, String> headers, Buffer body) implements Wire.Reply {
         @Override
@@ -78,7 +80,7 @@ class DiscoveryTest {
                 new ConflictSetting(KvorumConfig.defaults()),
                 Topology.NONE,
                 true,
-                null,
+                arrival.foundsAlone() ? () -> claim : null,
                 new OldMembers(Level.OLDEST.number(), false, time.clock()),
                 new SeedProbe(
                         this::answer,
@@ -110,6 +112,19 @@ class DiscoveryTest {
         });
         assertThat(time.runUntil(start::isComplete, 10_000)).isTrue();
         assertThat(start.result()).isEqualTo(new BootstrapDecision.Start(grown, Topology.initial(List.of(SELF))));
+    }
+
+    @Test
+    void a_new_node_without_seeds_follows_no_caller_that_has_only_a_certificate() {
+        Future<BootstrapDecision.Start> start = discovery(
+                        new BootstrapDecision(SELF, INCARNATION, 2, null, List.of(), null))
+                .run();
+
+        claim = new Claim(NODE1.address(), false);
+        time.advance(1_000);
+
+        assertThat(start.cause()).hasMessageContainingAll("a:1", "only a certificate", "--join");
+        assertThat(calls).isEmpty();
     }
 
     @Test

@@ -18,11 +18,11 @@ import io.kvorum.cluster.VoterLists;
 import io.kvorum.cluster.VoterState;
 import io.kvorum.cluster.VotingRights;
 import io.kvorum.config.KvorumConfig;
+import io.kvorum.failure.KvorumException;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.ring.Placement;
 import io.kvorum.ring.Ring;
 import io.kvorum.ring.RingMembers;
-import io.kvorum.storage.StorageException;
 import io.kvorum.testing.Configs;
 import io.kvorum.testing.FaultyDisk;
 import io.kvorum.testing.LoggedLines;
@@ -112,8 +112,8 @@ class StartingFilesTest {
         isEmpty = false;
 
         assertThatThrownBy(() -> start(JOINING, 1))
-                .isInstanceOf(StorageException.class)
-                .hasMessageContainingAll("the data directory of", "already contains keys");
+                .isInstanceOf(KvorumException.class)
+                .hasMessageContainingAll("Only an empty node can join", "empty --data-dir");
     }
 
     @Test

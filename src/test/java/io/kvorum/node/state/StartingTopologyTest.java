@@ -81,7 +81,7 @@ class StartingTopologyTest {
             assertThat(lines.all()).isEmpty();
 
             started(KNOWN, "a:1");
-            assertThat(lines.all()).singleElement().asString().contains("will start alone", "--join b:1");
+            assertThat(lines.all()).singleElement().asString().contains("may start alone", "--join b:1");
         }
     }
 }

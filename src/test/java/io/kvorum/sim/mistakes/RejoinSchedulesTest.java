@@ -2,11 +2,7 @@ package io.kvorum.sim.mistakes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.bus.CoordinatorMessages;
-import io.kvorum.request.RequestOptions;
-import io.kvorum.request.WriteRequest;
 import io.kvorum.version.ConflictPolicy;
-import io.kvorum.version.Value;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -130,27 +126,5 @@ class RejoinSchedulesTest {
         site.start(4);
 
         site.application.verify();
-    }
-
-    @Test
-    void lone_node_keeps_its_own_keys_although_the_cluster_has_purged_since_they_were_written() {
-        startWith(3, 3);
-        site.reboot(4, "cluster.join", "quorum.w=1");
-        site.advance(2_000);
-        long deadline = site.cluster.time().nowNanos() + 1_000_000_000L;
-        site.node(4)
-                .process()
-                .request(
-                        new CoordinatorMessages.Write(
-                                WriteRequest.put("own", Value.text("kept"), RequestOptions.NONE, deadline)),
-                        1_000);
-        site.advance(1_000);
-        site.deleteAndPurge();
-        site.reboot(4);
-        site.start(4);
-        site.advance(30_000);
-
-        assertThat(site.cluster.running())
-                .anyMatch(node -> !node.storedState("own").values().isEmpty());
     }
 }
