@@ -125,6 +125,8 @@ class NodeProofTest {
         assertNoNode(authority.node("till"), "till", 403, "A certificate alone admits no new node");
         assertThat(look(authority.node("node2")).status()).isEqualTo(401);
 
+        // With a record, the node keeps its member list when it gets peers.
+        assertThat(ask(ops, "PUT", "/kv/k?w=1", "{\"value\":\"v\"}").status()).isEqualTo(200);
         nodes.stop("node1");
         with(own, "cluster.peers=node2=localhost:" + FreePorts.allocate(1).get(0))
                 .startWithoutAwaitingPeers("node1");
