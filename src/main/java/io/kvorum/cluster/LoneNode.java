@@ -14,7 +14,11 @@ public final class LoneNode {
 
     private LoneNode() {}
 
-    /** @param isListed whether the cluster's member list already names the node */
+    /**
+     * Creates the refusal, which names the way on.
+     *
+     * @param isListed whether the member list of the cluster already names the node
+     */
     public static KvorumException refusal(String id, boolean isListed) {
         return new KvorumException(FailureCode.MEMBER_CONFLICT, reason(id, isListed));
     }
