@@ -1,5 +1,6 @@
 package io.kvorum.http.exchange;
 
+import io.kvorum.cluster.Claim;
 import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Topology;
@@ -25,6 +26,9 @@ public interface PublishedState {
 
     /** Reports that a call of the given node is being served. */
     default void heardFrom(String node) {}
+
+    /** Reports a call that took this node for a member, while it has no cluster. */
+    default void claimedBy(Claim caller) {}
 
     /** Reports a request for keys, from a client or from its coordinator. Copies yield to such requests. */
     default void countRequest() {}

@@ -5,6 +5,7 @@ import io.kvorum.cluster.CleanupReports;
 import io.kvorum.cluster.CopyPositions;
 import io.kvorum.cluster.DataLossCheck;
 import io.kvorum.cluster.Incarnations;
+import io.kvorum.cluster.LoneNode;
 import io.kvorum.cluster.Rejoin;
 import io.kvorum.cluster.StartingState;
 import io.kvorum.cluster.Topology;
@@ -112,11 +113,7 @@ public final class StartingFiles {
      */
     private static void forgetOwnCluster(StoredState stored, String id) throws IOException {
         if (!stored.isEmpty()) {
-            throw new StorageException(
-                    StorageException.Kind.WRONG_CLUSTER,
-                    "Cannot join a cluster because the data directory of " + id + " already contains keys."
-                            + " Save them with \"kvorum export\", join with an empty --data-dir,"
-                            + " then run \"kvorum import\"");
+            throw LoneNode.refusal(id, true);
         }
         stored.directory().deleteDurably(StateFile.VOTER);
     }
