@@ -269,7 +269,6 @@ final class PeerLink {
         // The duration of a forwarded write depends on the client's timeout and the other replicas, not on the peer. A
         // node that lists its keys for the first time has to sort them.
         boolean mayTakeLonger = PeerCalls.isForward(call.route().path())
-                || call.equals(PeerCalls.KEYS)
                 || call.equals(PeerCalls.PACKED_KEYS)
                 || call.equals(WatchCalls.SWEEP)
                 || call.equals(WatchCalls.REPLAY)

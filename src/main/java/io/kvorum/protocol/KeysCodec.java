@@ -18,7 +18,6 @@ import io.kvorum.ring.RingMembers;
 import io.kvorum.storage.table.ListedKey;
 import io.kvorum.storage.table.ListedPage;
 import io.kvorum.version.Expiry;
-import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.MalformedRecordException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -146,86 +145,39 @@ public final class KeysCodec {
     }
 
     /**
-     * Decodes a response body.
+     * Decodes a response but for its keys, which nodes send each other in the form of {@link PackedKeysCodec}.
      *
      * @throws MalformedRecordException if the body is malformed
      */
-    public static KeysResponse decodeAnswer(byte[] body) throws MalformedRecordException {
+    public static KeysResponse decodeHead(byte[] body) throws MalformedRecordException {
         try (JsonParser json = JsonShape.parser("The response", body)) {
             require(json.nextToken() == JsonToken.START_OBJECT);
             String upTo = null;
             RingMembers among = null;
             KeyRanges ranges = null;
-            List<ListedKey> keys = null;
             while (json.nextToken() != JsonToken.END_OBJECT) {
                 String member = json.currentName();
                 json.nextToken();
                 switch (member) {
                     case "upTo" -> upTo = text(json);
-                    case "among" -> among = new RingMembers(list(json, KeysCodec::text));
+                    case "among" -> among = new RingMembers(texts(json));
                     case "ranges" -> ranges = KeyRanges.parse(text(json));
-                    case "keys" -> keys = list(json, KeysCodec::key);
                     default -> json.skipChildren();
                 }
             }
-            require(keys != null);
-            return new KeysResponse(new ListedPage(keys, upTo), among, ranges);
+            return new KeysResponse(new ListedPage(List.of(), upTo), among, ranges);
         } catch (IOException | KvorumException | IllegalArgumentException e) {
             throw MalformedRecordException.content(e.getMessage());
         }
     }
 
-    /** Reads one element of an array. */
-    private interface Element<T> {
-        T read(JsonParser json) throws IOException, MalformedRecordException;
-    }
-
-    private static <T> List<T> list(JsonParser json, Element<T> element) throws IOException, MalformedRecordException {
+    private static List<String> texts(JsonParser json) throws IOException, MalformedRecordException {
         require(json.currentToken() == JsonToken.START_ARRAY);
-        List<T> list = new ArrayList<>();
+        List<String> texts = new ArrayList<>();
         while (json.nextToken() != JsonToken.END_ARRAY) {
-            list.add(element.read(json));
+            texts.add(text(json));
         }
-        return list;
-    }
-
-    private static ListedKey key(JsonParser json) throws IOException, MalformedRecordException {
-        require(json.currentToken() == JsonToken.START_OBJECT);
-        String key = null;
-        long dots = 0;
-        List<ListedValue> values = List.of();
-        while (json.nextToken() != JsonToken.END_OBJECT) {
-            String member = json.currentName();
-            json.nextToken();
-            switch (member) {
-                case "key" -> key = text(json);
-                case "dots" -> dots = json.getLongValue();
-                case "values" -> values = list(json, KeysCodec::value);
-                default -> json.skipChildren();
-            }
-        }
-        require(key != null && !values.isEmpty());
-        return new ListedKey(key, dots, values);
-    }
-
-    private static ListedValue value(JsonParser json) throws IOException, MalformedRecordException {
-        require(json.currentToken() == JsonToken.START_OBJECT);
-        long timestamp = 0;
-        int bytes = 0;
-        String type = null;
-        long expires = Expiry.NEVER_MILLIS;
-        while (json.nextToken() != JsonToken.END_OBJECT) {
-            String member = json.currentName();
-            json.nextToken();
-            switch (member) {
-                case "timestamp" -> timestamp = json.getLongValue();
-                case "bytes" -> bytes = json.getIntValue();
-                case "type" -> type = text(json);
-                case "expires" -> expires = json.getLongValue();
-                default -> json.skipChildren();
-            }
-        }
-        return new ListedValue(new HybridTimestamp(timestamp), bytes, type, expires);
+        return texts;
     }
 
     private static String text(JsonParser json) throws IOException, MalformedRecordException {

@@ -14,7 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A binary form of the response of {@link KeysCodec}, for backups, which list every key every time.
+ * A binary form of the response of {@link KeysCodec}, which is cheaper to write and to read.
  *
  * <pre>head, keys, (key, dots, values, (timestamp, bytes, expires, type)*)*</pre>
  *
@@ -74,7 +74,7 @@ final class PackedKeysCodec {
     static KeysResponse decode(byte[] body) throws MalformedRecordException {
         try {
             ByteBuffer in = ByteBuffer.wrap(body);
-            KeysResponse head = KeysCodec.decodeAnswer(text(in, in.getInt()).getBytes(StandardCharsets.UTF_8));
+            KeysResponse head = KeysCodec.decodeHead(text(in, in.getInt()).getBytes(StandardCharsets.UTF_8));
             List<ListedKey> keys = new ArrayList<>();
             for (int count = in.getInt(); count > 0; count--) {
                 keys.add(new ListedKey(text(in, in.getInt()), in.getLong(), values(in)));

@@ -11,8 +11,8 @@ import java.util.function.ToIntFunction;
  * The definition of one kind of call between nodes, for both the sender and the receiver. Each is a row of
  * {@link PeerCalls}.
  *
- * @param request encodes the request body, or returns null if there is none
- * @param response decodes the response body
+ * @param request encodes the request body, or returns null if there is none. Null for a call that nodes only serve
+ * @param response decodes the response body; null for such a call
  * @param handler how the receiving node serves the call
  * @param <Q> the request, as the sender passes it in
  * @param <A> the response, as the sender gets it back

@@ -14,8 +14,12 @@ import io.kvorum.protocol.KeysCodec;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.StatusCodec;
 import io.kvorum.protocol.VoteCodec;
+import io.kvorum.replication.KeysResponse;
 import io.kvorum.replication.paxos.voters.VoterCodec;
+import io.kvorum.request.ListedValue;
 import io.kvorum.request.RequestRules;
+import io.kvorum.storage.table.ListedKey;
+import io.kvorum.storage.table.ListedPage;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.Record;
@@ -61,7 +65,7 @@ class Level4FormsTest {
             case "forwarded write" -> text(ForwardCodec.encodeRequest(ForwardCodec.decodeRequest(bytes, RULES, 1)));
             case "forwarded read" -> forwardedRead(text);
             case "keys asked for" -> text(KeysCodec.encodeRequest(KeysCodec.decodeRequest(bytes)));
-            case "keys held" -> text(KeysCodec.encodeAnswer(KeysCodec.decodeAnswer(bytes)));
+            case "keys held" -> keysHeld(text);
             case "steps" ->
                 VoteCodec.encodeRequest(VoteCodec.decodeRequest(bytes, RULES)).toString();
             case "votes" -> votes(text);
@@ -72,6 +76,31 @@ class Level4FormsTest {
             case "levels" -> SpokenLevels.parse(text).toString();
             default -> throw new IllegalArgumentException("No such form: " + form);
         };
+    }
+
+    /** Nodes only write the keys in this form, so the test reads them itself. */
+    private static String keysHeld(String text) throws MalformedRecordException {
+        KeysResponse head = KeysCodec.decodeHead(text.getBytes(UTF_8));
+        List<ListedKey> keys = objects(new JsonObject(text), "keys")
+                .map(key -> new ListedKey(
+                        key.getString("key"),
+                        key.getLong("dots"),
+                        objects(key, "values").map(Level4FormsTest::listed).toList()))
+                .toList();
+        return text(KeysCodec.encodeAnswer(
+                new KeysResponse(new ListedPage(keys, head.page().upTo()), head.among(), head.ranges())));
+    }
+
+    private static Stream<JsonObject> objects(JsonObject parent, String field) {
+        return parent.getJsonArray(field).stream().map(JsonObject.class::cast);
+    }
+
+    private static ListedValue listed(JsonObject value) {
+        return new ListedValue(
+                new HybridTimestamp(value.getLong("timestamp")),
+                value.getInteger("bytes"),
+                value.getString("type"),
+                value.getLong("expires"));
     }
 
     private static String text(byte[] bytes) {
