@@ -5,6 +5,10 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+
 /**
  * The latencies and recent events that a client has observed at one endpoint. Any thread may call it; a race loses at
  * most one sample.
@@ -24,6 +28,15 @@ public final class EndpointStats {
     /** A limit is forgotten after this time, because the node may have been restarted with a higher one. */
     private static final long LIMIT_MEMORY_NANOS = SECONDS.toNanos(60);
 
+    /** How many probes are remembered. Among so many, some have met no queue, even on a busy machine. */
+    private static final int PROBES = 16;
+
+    /** A time is confirmed once this many of them took no longer. */
+    private static final int CONFIRMING_PROBES = 4;
+
+    /** The times of the latest probes, oldest first. Guarded by this. */
+    private final Deque<Long> probeNanos = new ArrayDeque<>();
+
     /** The limit on timeouts that the node named last, which was at {@link #limitedNanos}. */
     private volatile long limitMillis;
 
@@ -36,6 +49,8 @@ public final class EndpointStats {
     private volatile long refusedNanos;
     private volatile long lastProbeMillis = -1;
     private volatile long roundTripMillis = -1;
+    private volatile long fastestProbeNanos = -1;
+    private volatile long confirmedProbeNanos = -1;
 
     public EndpointStats(long nowNanos) {
         long longAgo = nowNanos - DAYS.toNanos(1);
@@ -111,9 +126,29 @@ public final class EndpointStats {
     }
 
     /** Records how long a health probe took. */
-    public void probed(long tookMillis) {
+    public synchronized void probed(long tookNanos) {
+        long tookMillis = NANOSECONDS.toMillis(tookNanos);
         roundTripMillis = Math.min(lastProbeMillis, tookMillis);
         lastProbeMillis = tookMillis;
+        probeNanos.add(tookNanos);
+        if (probeNanos.size() > PROBES) {
+            probeNanos.remove();
+        }
+        if (probeNanos.size() >= CONFIRMING_PROBES) {
+            List<Long> sorted = probeNanos.stream().sorted().toList();
+            fastestProbeNanos = sorted.get(0);
+            confirmedProbeNanos = sorted.get(CONFIRMING_PROBES - 1);
+        }
+    }
+
+    /** Returns the time of the fastest recent probe; -1 until a time is confirmed. */
+    long fastestProbeNanos() {
+        return fastestProbeNanos;
+    }
+
+    /** Returns the shortest time within which several recent probes have ended; -1 before there are so many. */
+    long confirmedProbeNanos() {
+        return confirmedProbeNanos;
     }
 
     /**

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 
 /**
  * The client's view of the health of its endpoints, shared by calls, batches and watches. Healthy endpoints are tried
@@ -29,7 +30,10 @@ public final class Endpoints {
     /** An endpoint that fails this soon after it was restored continues its backoff. */
     private static final long PROBATION_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Smaller differences between round-trip times are noise. */
+    /** Reads ignore smaller differences between round-trip times, which even the nodes of one machine show. */
+    private static final long FARTHER_FOR_READS_MILLIS = 1;
+
+    /** Smaller differences between the last two probes of each endpoint are noise. */
     private static final long FARTHER_MILLIS = 10;
 
     private static final long MUCH_SLOWER_MILLIS = 50;
@@ -50,6 +54,7 @@ public final class Endpoints {
     private final Map<Endpoint, Trouble> restored = new HashMap<>();
 
     private final Map<Endpoint, EndpointStats> stats = new ConcurrentHashMap<>();
+    private volatile Set<Endpoint> fartherForReads = Set.of();
     private volatile Set<Endpoint> farther = Set.of();
     private volatile Set<Endpoint> muchSlower = Set.of();
 
@@ -110,22 +115,43 @@ public final class Endpoints {
     }
 
     /** Records the round-trip time of a probe, and works out again which endpoints are distant. */
-    public synchronized void probed(Endpoint endpoint, long tookMillis) {
-        stats(endpoint).probed(tookMillis);
-        long nearest = all.stream()
-                .filter(each -> !isInTrouble(each))
-                .mapToLong(each -> stats(each).roundTripMillis())
-                .filter(millis -> millis >= 0)
-                .min()
-                .orElse(Integer.MAX_VALUE);
-        farther = beyond(2 * nearest + FARTHER_MILLIS);
-        muchSlower = beyond(4 * nearest + MUCH_SLOWER_MILLIS);
+    public synchronized void probed(Endpoint endpoint, long tookNanos) {
+        stats(endpoint).probed(tookNanos);
+        long nearestMillis = least(EndpointStats::roundTripMillis);
+        farther = beyond(EndpointStats::roundTripMillis, 2 * nearestMillis + FARTHER_MILLIS);
+        muchSlower = beyond(EndpointStats::roundTripMillis, 4 * nearestMillis + MUCH_SLOWER_MILLIS);
+        // Noise only adds time. So one fast probe shows that an endpoint is near, but it takes several to outdo the
+        // others.
+        long nearestNanos = least(EndpointStats::confirmedProbeNanos);
+        long marginNanos = Math.max(nearestNanos, TimeUnit.MILLISECONDS.toNanos(FARTHER_FOR_READS_MILLIS));
+        fartherForReads = beyond(EndpointStats::fastestProbeNanos, nearestNanos + marginNanos);
     }
 
-    private Set<Endpoint> beyond(long millis) {
+    /** Returns the least such time among the healthy endpoints, or one that no endpoint exceeds if none is known. */
+    private long least(ToLongFunction<EndpointStats> time) {
+        return all.stream()
+                .filter(each -> !isInTrouble(each))
+                .map(this::stats)
+                .mapToLong(time)
+                .filter(known -> known >= 0)
+                .min()
+                .orElse(TimeUnit.DAYS.toNanos(1));
+    }
+
+    private Set<Endpoint> beyond(ToLongFunction<EndpointStats> time, long limit) {
         Set<Endpoint> found = new HashSet<>(all);
-        found.removeIf(endpoint -> stats(endpoint).roundTripMillis() <= millis);
+        found.removeIf(endpoint -> time.applyAsLong(stats(endpoint)) <= limit);
         return found;
+    }
+
+    /** Returns the endpoints that are clearly twice as far away as the nearest, as those in other zones are. */
+    public Set<Endpoint> fartherForReads() {
+        return fartherForReads;
+    }
+
+    /** Like {@link #mayDistanceMatter}, for a read that would avoid the endpoints of {@link #fartherForReads}. */
+    public boolean mayDistanceMatterToRead(long tookMillis) {
+        return tookMillis >= FARTHER_FOR_READS_MILLIS || !fartherForReads.isEmpty();
     }
 
     /** Whether a call of this duration is a reason to measure the round-trip times of all endpoints. */
@@ -138,7 +164,7 @@ public final class Endpoints {
         return !farther.isEmpty();
     }
 
-    /** Like {@link #inOrder(List)}, but also prefers nearby endpoints. For reads that any node serves equally well. */
+    /** Like {@link #inOrder(List)}, but also prefers nearby endpoints. For calls that any node serves equally well. */
     public List<Endpoint> nearestFirst(List<Endpoint> preferred) {
         return inOrder(preferred, farther);
     }

@@ -30,12 +30,16 @@ public final class KeyRouting {
      */
     private record Target(Endpoint endpoint, long seed, boolean isFallback) {}
 
-    private record Rank(Endpoint endpoint, boolean comesLast, long weight) implements Comparable<Rank> {
+    private record Rank(Endpoint endpoint, boolean comesLast, boolean isFarther, long weight)
+            implements Comparable<Rank> {
         @Override
         public int compareTo(Rank other) {
-            return comesLast == other.comesLast
+            if (comesLast != other.comesLast) {
+                return Boolean.compare(comesLast, other.comesLast);
+            }
+            return isFarther == other.isFarther
                     ? Long.compare(weight, other.weight)
-                    : Boolean.compare(comesLast, other.comesLast);
+                    : Boolean.compare(isFarther, other.isFarther);
         }
     }
 
@@ -58,27 +62,31 @@ public final class KeyRouting {
 
     /** Returns all endpoints, with the key's replicas first. */
     public List<Endpoint> preferredBy(String key) {
-        long position = KeyHash.hash(key);
-        return replicasFirst(position, position);
+        return preferredBy(key, Set.of());
     }
 
-    /** Returns the first of {@link #preferredBy}, without sorting the others. */
+    /** Like {@link #preferredBy(String)}, but the {@code farther} replicas come after the other replicas. */
+    public List<Endpoint> preferredBy(String key, Set<Endpoint> farther) {
+        long position = KeyHash.hash(key);
+        return replicasFirst(position, position, farther);
+    }
+
+    /** Returns the first of {@link #preferredBy(String)}, without sorting the others. */
     public Endpoint firstPreferredBy(String key) {
         long position = KeyHash.hash(key);
-        return Collections.min(ranks(ranges -> ranges.all().contains(position), position))
+        return Collections.min(ranks(ranges -> ranges.all().contains(position), position, Set.of()))
                 .endpoint();
     }
 
     /**
-     * Like {@link #preferredBy}, but starts with the key's first replica. Paxos rounds queue at that node, where they
+     * Like {@link #preferredBy(String)}, but starts with the key's first replica. Paxos rounds queue at that node, where they
      * may need only one round trip.
      */
     public List<Endpoint> preferredForRound(String key) {
         long position = KeyHash.hash(key);
-        List<Endpoint> order = replicasFirst(position, position);
+        List<Endpoint> order = replicasFirst(position, position, Set.of());
         for (int i = 0; i < order.size(); i++) {
-            NodeRanges ranges = held.get(order.get(i));
-            if (ranges != null && ranges.first().contains(position)) {
+            if (isFirstReplica(order.get(i), position)) {
                 order.add(0, order.remove(i));
                 break;
             }
@@ -86,38 +94,53 @@ public final class KeyRouting {
         return order;
     }
 
+    /** Whether the endpoint has reported that it is the key's first replica, and is not a fallback. */
+    public boolean isHome(Endpoint endpoint, String key) {
+        return isFirstReplica(endpoint, KeyHash.hash(key))
+                && targets.stream().anyMatch(target -> target.endpoint().equals(endpoint) && !target.isFallback());
+    }
+
+    private boolean isFirstReplica(Endpoint endpoint, long position) {
+        NodeRanges ranges = held.get(endpoint);
+        return ranges != null && ranges.first().contains(position);
+    }
+
     /**
-     * Like {@link #preferredBy}, but all keys rank their replicas in the same order, which the number of the run
+     * Like {@link #preferredBy(String, Set)}, but all keys rank their replicas in the same order, which the number of the run
      * determines.
      */
-    public List<Endpoint> preferredInRun(String key, int run) {
-        return replicasFirst(KeyHash.hash(key), Integer.toUnsignedLong(run));
+    public List<Endpoint> preferredInRun(String key, int run, Set<Endpoint> farther) {
+        return replicasFirst(KeyHash.hash(key), Integer.toUnsignedLong(run), farther);
     }
 
     /** Returns all endpoints in an order that {@code draw} determines, but those without keys last. */
     public List<Endpoint> shuffled(int draw) {
-        return ranked(ranges -> !ranges.all().isEmpty(), Integer.toUnsignedLong(draw));
+        return ranked(ranges -> !ranges.all().isEmpty(), Integer.toUnsignedLong(draw), Set.of());
     }
 
-    private List<Endpoint> replicasFirst(long position, long draw) {
-        return ranked(ranges -> ranges.all().contains(position), draw);
+    private List<Endpoint> replicasFirst(long position, long draw, Set<Endpoint> farther) {
+        return ranked(ranges -> ranges.all().contains(position), draw, farther);
     }
 
     /** Ranks the endpoints whose ranges suit the call first, in an order that {@code draw} determines. */
-    private List<Endpoint> ranked(Predicate<NodeRanges> suits, long draw) {
-        List<Rank> ranks = ranks(suits, draw);
+    private List<Endpoint> ranked(Predicate<NodeRanges> suits, long draw, Set<Endpoint> farther) {
+        List<Rank> ranks = ranks(suits, draw, farther);
         Collections.sort(ranks);
         List<Endpoint> order = new ArrayList<>(ranks.size());
         ranks.forEach(rank -> order.add(rank.endpoint()));
         return order;
     }
 
-    private List<Rank> ranks(Predicate<NodeRanges> suits, long draw) {
+    private List<Rank> ranks(Predicate<NodeRanges> suits, long draw, Set<Endpoint> farther) {
         List<Rank> ranks = new ArrayList<>(targets.size());
         for (Target target : targets) {
             NodeRanges ranges = held.get(target.endpoint());
             boolean comesLast = target.isFallback() || (ranges != null && !suits.test(ranges));
-            ranks.add(new Rank(target.endpoint(), comesLast, mix(target.seed() << 32 | draw)));
+            ranks.add(new Rank(
+                    target.endpoint(),
+                    comesLast,
+                    farther.contains(target.endpoint()),
+                    mix(target.seed() << 32 | draw)));
         }
         return ranks;
     }

@@ -148,6 +148,22 @@ public record KvRequest(Operation operation, String key, Value value, RequestOpt
                         || WriteRequest.isAtomic(options));
     }
 
+    /**
+     * Whether one round can decide both as items of a batch, given that they have the same key. A node requires adds or
+     * rate limits with the same W and deadline. Calls with their own timeouts each tell it another time that is left.
+     */
+    public boolean canShareRoundWith(KvRequest other) {
+        return isArithmetic()
+                && other.isArithmetic()
+                && timeout == null
+                && other.timeout == null
+                && kind().equals(other.kind());
+    }
+
+    private boolean isArithmetic() {
+        return options.contains(RequestFields.ADD) || options.contains(RequestFields.RATE);
+    }
+
     /** Classifies a write for the rules on retries. */
     public WriteKind kind() {
         boolean plain = !needsRound();

@@ -289,7 +289,9 @@ final class CallRouting {
                 attempt.stats.sample(payload.isWrite(), tookNanos);
             }
         }
-        if (endpoints.mayDistanceMatter(winner.tookMillis)) {
+        boolean isRoutedRead = !payload.isWrite() && transport.choice().routesKeys();
+        if (endpoints.mayDistanceMatter(winner.tookMillis)
+                || (isRoutedRead && endpoints.mayDistanceMatterToRead(winner.tookMillis))) {
             transport.healthChecks().survey();
         }
     }

@@ -9,6 +9,7 @@ import io.kvorum.client.protocol.KvRequest;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** The endpoints that each kind of call tries, best first. Thread-safe, except where a method says otherwise. */
@@ -93,8 +94,16 @@ public final class EndpointChoice {
         if (options.connections() > 1 && request.needsRound()) {
             return limited(endpoints.inOrder(discovery.routing().preferredForRound(request.key())));
         }
-        List<Endpoint> preferred = discovery.routing().preferredBy(request.key());
-        return limited(suitsAnyReplica(request) ? endpoints.nearestFirst(preferred) : endpoints.inOrder(preferred));
+        KeyRouting routing = discovery.routing();
+        return limited(
+                suitsAnyReplica(request)
+                        ? endpoints.nearestFirst(routing.preferredBy(request.key(), fartherFor(request)))
+                        : endpoints.inOrder(routing.preferredBy(request.key())));
+    }
+
+    /** Whether the client routes the key's rounds to this endpoint, and knows it to be the node at which they queue. */
+    boolean isHome(Endpoint endpoint, String key) {
+        return routesKeys && discovery.routing().isHome(endpoint, key);
     }
 
     /**
@@ -104,8 +113,14 @@ public final class EndpointChoice {
      */
     List<Endpoint> inBatches(KvRequest request, Outboxes outboxes) {
         return routesKeys && (suitsAnyReplica(request) || runs.followsInsert(request)) && outboxes.expectBatches()
-                ? limited(endpoints.nearestFirst(discovery.routing().preferredInRun(request.key(), runs.next(request))))
+                ? limited(endpoints.nearestFirst(
+                        discovery.routing().preferredInRun(request.key(), runs.next(request), fartherFor(request))))
                 : byKey(request);
+    }
+
+    /** Writes ignore small distances. Those of clients in different zones would otherwise compete for a busy key. */
+    private Set<Endpoint> fartherFor(KvRequest request) {
+        return request.operation().isWrite() ? Set.of() : endpoints.fartherForReads();
     }
 
     private boolean suitsAnyReplica(KvRequest request) {

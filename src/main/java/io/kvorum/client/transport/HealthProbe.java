@@ -131,9 +131,7 @@ final class HealthProbe {
                 .compose(response -> {
                     transport.observer().observe(endpoint, response.headers(), sentNanos);
                     if (response.statusCode() == 200) {
-                        transport
-                                .endpoints()
-                                .probed(endpoint, TimeUnit.NANOSECONDS.toMillis(transport.nowNanos() - sentNanos));
+                        transport.endpoints().probed(endpoint, transport.nowNanos() - sentNanos);
                     }
                     return response.end().map(new Report(response.statusCode(), response.getHeader(Sickness.HEADER)));
                 })

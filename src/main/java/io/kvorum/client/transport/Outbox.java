@@ -32,7 +32,8 @@ import java.util.concurrent.TimeUnit;
  *   <li>Where that wait would be spent on the network, calls are {@linkplain Pipelining pipelined} instead, on up to half
  *       of the connections.
  *   <li>Calls are sent in the order in which they were made. A batch contains each key once, because a node runs the
- *       items for one key in sequence, and each would wait for the disk. Identical reads share an item.
+ *       items for one key in sequence, and each would wait for the disk. Identical reads share an item, and adds
+ *       {@linkplain #canShareRound a round}.
  *   <li>Batches go only to an endpoint that has shown that it returns results in any order. Otherwise a slow item would
  *       delay the rest.
  * </ol>
@@ -288,13 +289,25 @@ final class Outbox {
             KvRequest ofSameKey = byKey.putIfAbsent(next.key(), next);
             if (!first().fitsBatch()
                     || bytes + BatchItems.size(next) > MAX_BYTES
-                    || (ofSameKey != null && !SharedBatch.canShareItem(ofSameKey, next))) {
+                    || (ofSameKey != null
+                            && !SharedBatch.canShareItem(ofSameKey, next)
+                            && !canShareRound(ofSameKey, next))) {
                 break;
             }
             bytes += BatchItems.size(next);
             calls.add(waiting.remove());
         }
         return calls;
+    }
+
+    /**
+     * Whether the node would decide both adds or rate limits in one round. Any other node than the key's home may forward
+     * them one by one. An item may then start after its caller has gone, and only its id keeps it from undoing a later write.
+     */
+    private boolean canShareRound(KvRequest earlier, KvRequest later) {
+        return later.canShareRoundWith(earlier)
+                && transport.retriesWrites()
+                && transport.choice().isHome(endpoint, later.key());
     }
 
     private Future<?> sendAlone(Call call) {

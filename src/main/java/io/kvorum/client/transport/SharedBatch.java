@@ -19,7 +19,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -27,8 +27,8 @@ import java.util.Map;
  * One {@code POST /kv} request that carries independent calls. Each call gets its result as soon as that arrives, in
  * the form of a response to a single request. Confined to one context.
  *
- * <p>Calls for the same key are {@linkplain #canShareItem identical reads}, and share one item. All of them began
- * before the item was sent, so its result is as fresh as their own would be.
+ * <p>Reads of the same key are {@linkplain #canShareItem identical}, and share one item. All of them began before the
+ * item was sent, so its result is as fresh as their own would be. Each write has its own item.
  */
 final class SharedBatch {
     static final String PATH = "/kv";
@@ -114,21 +114,27 @@ final class SharedBatch {
     }
 
     private Future<Void> sendOn(HttpClientRequest request) {
-        Map<String, List<Outbox.Call>> byKey = new LinkedHashMap<>();
+        List<List<Outbox.Call>> byItem = new ArrayList<>();
+        Map<String, List<Outbox.Call>> byKey = new HashMap<>();
         int bytes = 0;
         for (Outbox.Call call : calls) {
             if (call.isWanted()) {
                 bytes += BatchItems.sizeWithId(call.request());
-                byKey.computeIfAbsent(call.request().key(), first -> new ArrayList<>(1))
-                        .add(call);
+                List<Outbox.Call> sharers = byKey.get(call.request().key());
+                if (sharers == null || call.request().operation().isWrite()) {
+                    sharers = new ArrayList<>(1);
+                    byKey.put(call.request().key(), sharers);
+                    byItem.add(sharers);
+                }
+                sharers.add(call);
             }
         }
-        if (byKey.isEmpty()) {
+        if (byItem.isEmpty()) {
             request.reset();
             return Future.succeededFuture();
         }
         ByteArrayBuilder body = new ByteArrayBuilder();
-        for (List<Outbox.Call> sharers : byKey.values()) {
+        for (List<Outbox.Call> sharers : byItem) {
             body.write(items.isEmpty() ? '[' : ',');
             body.write(addItem(sharers, bytes, request));
         }

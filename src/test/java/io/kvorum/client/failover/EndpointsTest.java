@@ -7,8 +7,10 @@ import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.connection.Endpoint;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.DoubleSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -181,12 +183,65 @@ class EndpointsTest {
     void reads_prefer_a_clearly_nearer_endpoint_and_all_calls_leave_a_much_slower_one() {
         for (int probe = 0; probe < 2; probe++) {
             assertThat(endpoints.nearestFirst(List.of(A, B, C))).containsExactly(A, B, C);
-            endpoints.probed(A, 150);
-            endpoints.probed(B, 30);
-            endpoints.probed(C, 1);
+            survey(1, 150, 30, 1);
         }
         assertThat(endpoints.nearestFirst(List.of(A, B, C))).startsWith(C);
         assertThat(endpoints.inOrder()).containsExactly(B, C, A);
+    }
+
+    @Test
+    void only_reads_avoid_other_zones_and_only_after_several_probes() {
+        survey(3, 2.3, 0.3, 2.3);
+        assertThat(endpoints.fartherForReads()).isEmpty();
+
+        survey(1, 2.3, 0.3, 2.3);
+        assertThat(endpoints.fartherForReads()).containsOnly(A, C);
+        assertThat(endpoints.nearestFirst(List.of(A, B, C))).containsExactly(A, B, C);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.1, 0.9", "2, 3.9"})
+    void an_endpoint_is_not_farther_unless_it_is_twice_as_far_and_by_a_millisecond(double near, double far) {
+        survey(16, near, far, far);
+        assertThat(endpoints.fartherForReads()).isEmpty();
+    }
+
+    @Test
+    void a_near_endpoint_stays_preferred_through_some_slow_probes_but_not_for_ever() {
+        survey(4, 2.3, 0.3, 2.3);
+        survey(12, 2.3, 3, 2.3);
+        assertThat(endpoints.fartherForReads()).containsOnly(A, C);
+
+        survey(1, 2.3, 3, 2.3);
+        assertThat(endpoints.fartherForReads()).isEmpty();
+    }
+
+    @Test
+    void an_unhealthy_endpoint_makes_no_other_seem_far() {
+        failed(B);
+        survey(4, 2.3, 0.3, 5);
+        assertThat(endpoints.fartherForReads()).containsOnly(C);
+    }
+
+    @ParameterizedTest
+    @ValueSource(doubles = {0.3, 3, 30})
+    void equally_near_endpoints_share_the_reads_however_noisy_the_probes(double meanMillis) {
+        Random random = new Random(1);
+        DoubleSupplier noisy = () -> 0.2 + meanMillis * random.nextExponential();
+        int surveys = 2_000;
+        int avoided = 0;
+        for (int i = 0; i < surveys; i++) {
+            survey(1, noisy.getAsDouble(), noisy.getAsDouble(), noisy.getAsDouble());
+            avoided += endpoints.fartherForReads().size();
+        }
+        assertThat(avoided).isLessThan(surveys / 10);
+    }
+
+    /** Records probes of A, B and C that took so many milliseconds. */
+    private void survey(int times, double... millis) {
+        for (int i = 0; i < times * millis.length; i++) {
+            endpoints.probed(endpoints.all().get(i % millis.length), Math.round(1e6 * millis[i % millis.length]));
+        }
     }
 
     /** An attempt that failed at once. */

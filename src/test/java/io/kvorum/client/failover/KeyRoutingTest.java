@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -96,6 +97,25 @@ class KeyRoutingTest {
         assertThat(KEYS)
                 .allSatisfy(key ->
                         assertThat(routing.preferredBy(key)).hasSize(3).endsWith(LOWER_HALF.contains(key) ? B : A));
+    }
+
+    @Test
+    void a_near_endpoint_comes_first_only_for_the_keys_of_which_it_is_a_replica() {
+        told.putAll(Map.of(A, LOWER_HALF, B, KeyRanges.ALL, C, KeyRanges.ALL));
+        KeyRouting routing = routing(A, B, C);
+
+        assertThat(KEYS).allSatisfy(key -> assertThat(
+                        List.of(routing.preferredBy(key, Set.of(B, C)), routing.preferredInRun(key, 7, Set.of(B, C))))
+                .allMatch(order -> order.indexOf(A) == (LOWER_HALF.contains(key) ? 0 : 2)));
+    }
+
+    @Test
+    void a_load_balancer_that_once_led_to_the_home_is_not_the_home() {
+        NodeRanges ofHome = new NodeRanges(KeyRanges.ALL, KeyRanges.ALL, "id", "a:1", List.of());
+        KeyRouting routing = new KeyRouting(List.of(A, B, C), Map.of(A, ofHome, B, ofHome), Set.of(B));
+
+        assertThat(Stream.of(A, B, C).filter(endpoint -> routing.isHome(endpoint, "key")))
+                .containsExactly(A);
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.kvorum.client.GetOptions;
 import io.kvorum.client.GetResult;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientException;
+import io.kvorum.client.KvRateLimitOptions;
 import io.kvorum.client.OneEventLoop;
 import io.kvorum.client.PutOptions;
 import io.kvorum.client.PutResult;
@@ -31,6 +32,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -124,6 +126,30 @@ class BatchingNodeTest {
                 .isNotNull();
         awaitFailure(calls.get(7), RejectedException.class);
         assertThat(requestId(calls.get(6))).isEqualTo(requestId(calls.get(7)));
+    }
+
+    @Test
+    void adds_and_rate_limits_of_one_key_each_have_their_own_result() {
+        client = KvClient.http(
+                vertx, NODE.options().batching(true).routeByKey(true).discover(true));
+        // The first bursts teach the client the key ranges, and that the node takes batches.
+        for (int burst = 0; burst < 3; burst++) {
+            String key = "hot" + burst;
+            List<Future<Long>> sums = together(() -> IntStream.range(0, 40)
+                    .mapToObj(i -> client.add(key, 1).map(AddResult::value))
+                    .toList());
+            List<Future<Boolean>> decisions = together(() -> IntStream.range(0, 40)
+                    .mapToObj(i -> client.rateLimit(key + "/rate", 25, Duration.ofDays(1), KvRateLimitOptions.DEFAULT)
+                            .map(decision -> decision.allowed()))
+                    .toList());
+
+            assertThat(await(Future.all(sums)).<Long>list())
+                    .containsExactlyInAnyOrderElementsOf(
+                            LongStream.rangeClosed(1, 40).boxed().toList());
+            assertThat(await(Future.all(decisions)).<Boolean>list())
+                    .filteredOn(allowed -> allowed)
+                    .hasSize(25);
+        }
     }
 
     @Test

@@ -31,8 +31,8 @@ class DistantEndpointTest {
         HttpTransport transport = new HttpTransport(vertx, KvClientOptions.of(busy.endpoint(), other.endpoint()));
         Endpoints endpoints = transport.endpoints();
         for (int probe = 0; probe < 2; probe++) {
-            endpoints.probed(endpoints.all().get(0), TIMEOUT.toMillis());
-            endpoints.probed(endpoints.all().get(1), 1);
+            endpoints.probed(endpoints.all().get(0), TIMEOUT.toNanos());
+            endpoints.probed(endpoints.all().get(1), Duration.ofMillis(1).toNanos());
         }
         assertThat(endpoints.inOrder()).endsWith(endpoints.all().get(0));
 
