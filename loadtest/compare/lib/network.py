@@ -29,13 +29,20 @@ MOST_PACKETS = 4096
 CLONE_NEWNET = 0x40000000
 TUNSETIFF = 0x400454CA
 IFF_TUN_WITHOUT_HEADER = 0x1001
+# Routing rules cannot name a process. So a client that may share a node's zone runs as this user, who has an address of its own.
+CLIENT_USER = 65534
+CLIENT_ADDRESS = "127.0.0.100"
+# Goes before such a client's command. The client keeps root's access to the files of the run.
+AS_CLIENT = ("setpriv", f"--reuid={CLIENT_USER}", "--inh-caps=+dac_override", "--ambient-caps=+dac_override", "--pdeathsig=keep")
 # What a process sends goes into the device. What comes out of the device is delivered.
 ROUTING = f"""
 link set lo up
 link set {DEVICE} mtu {MTU} up
 route add default dev {DEVICE} src 127.0.0.1 table 100
-rule add priority 2 lookup local
-rule add priority 1 iif lo ipproto tcp lookup 100
+route add default dev {DEVICE} src {CLIENT_ADDRESS} table 101
+rule add priority 4 lookup local
+rule add priority 3 iif lo ipproto tcp lookup 100
+rule add priority 2 iif lo ipproto tcp uidrange {CLIENT_USER}-{CLIENT_USER} lookup 101
 rule delete priority 0
 """
 
@@ -68,6 +75,21 @@ def delayed(round_trip_ms: int) -> Iterator[float]:
         os.close(device)
 
 
+@contextlib.contextmanager
+def sharing_zone(port: int) -> Iterator[None]:
+    """Meanwhile no packet is delayed between this port and the clients that run AS_CLIENT, even on open connections."""
+    rules = [f"from {CLIENT_ADDRESS} dport {port}", f"to {CLIENT_ADDRESS} sport {port}"]
+    configure("".join(f"rule add priority 1 ipproto tcp {rule} lookup local\n" for rule in rules))
+    try:
+        yield
+    finally:
+        configure("".join(f"rule delete priority 1 ipproto tcp {rule}\n" for rule in rules))
+
+
+def configure(commands: str) -> None:
+    subprocess.run(["ip", "-batch", "-"], input=commands, text=True, check=True)
+
+
 def open_device() -> int:
     device = os.open("/dev/net/tun", os.O_RDWR)
     fcntl.ioctl(device, TUNSETIFF, struct.pack("16sH22x", DEVICE.encode(), IFF_TUN_WITHOUT_HEADER))
@@ -75,7 +97,7 @@ def open_device() -> int:
     for scope in ("all", DEVICE):
         for name, value in {"route_localnet": "1", "accept_local": "1", "rp_filter": "0"}.items():
             Path("/proc/sys/net/ipv4/conf", scope, name).write_text(value)
-    subprocess.run(["ip", "-batch", "-"], input=ROUTING, text=True, check=True)
+    configure(ROUTING)
     return device
 
 

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+import network
 from machine import Failure
 from report import progress
 from settling import await_idle, compilers_first, until_compilers_rest
@@ -35,6 +36,8 @@ QUICK_FLAGS = ["-XX:TieredStopAtLevel=1"]
 PROFILE_FLAGS = ["-XX:+UnlockDiagnosticVMOptions", "-XX:+DebugNonSafepoints"]
 # The first row also compiles what all rows share, so it may settle this many times as long.
 FIRST_ROW_SETTLES = 6
+# A client needs some seconds of reads to find out that it has come into a node's zone.
+ARRIVAL_SECONDS = 8
 
 
 def baseline(number: int, jar: Path) -> type[Kvorum3]:
@@ -52,7 +55,8 @@ def run(context: Any) -> None:
             prepare(store, rows, options)
         for row in rows:
             settle_seconds = options.settle * (FIRST_ROW_SETTLES if not results else 1)
-            cells = in_turns(stores, row, settle_seconds, options)
+            with in_zones(stores, row, options):
+                cells = in_turns(stores, row, settle_seconds, options)
             results.append({"row": row.name, "figure": row.figure, "further_figures": row.further_figures, "cells": cells})
             context.save({"rows": results})
             show_row(results[-1])
@@ -84,6 +88,16 @@ def prepare(store: Loaded, rows: list[Row], options: Any) -> None:
             store.prepare(row, options.keys)
             if not options.quick:
                 store.run(row, options.warmup)
+
+
+@contextlib.contextmanager
+def in_zones(stores: list[Loaded], row: Row, options: Any) -> Iterator[None]:
+    with contextlib.ExitStack() as zones:
+        for store in stores if row.zone and options.round_trip_ms else []:
+            zones.enter_context(network.sharing_zone(store.port_in_zone(row)))
+            if not options.quick:
+                store.run(row, ARRIVAL_SECONDS)
+        yield
 
 
 def in_turns(stores: list[Loaded], row: Row, settle_seconds: int, options: Any) -> list[dict[str, Any]]:

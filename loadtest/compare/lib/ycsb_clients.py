@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import builds
+import network
 from client import JAVA, running, client_of
 from generators import answer_of, tell
 from machine import Window, run_client
@@ -61,6 +62,13 @@ class Loaded:
                 self.store.make_leader(self.store.urls.index(self.store.url))
             self.store.compact()
 
+    def port_in_zone(self, row: Row) -> int:
+        """Of the node whose zone the client shares. etcd's client asks the leader from there too, as a follower would have to."""
+        url = self.store.url
+        if isinstance(self.store, Etcd) and row.zone == "follower":
+            url = next(other for other in self.store.urls if other != url)
+        return int(url.rpartition(":")[2])
+
     @contextlib.contextmanager
     def profiled(self, folder: Path, name: str) -> Iterator[None]:
         """Flight recordings of Kvorum's first node and of its client."""
@@ -103,5 +111,6 @@ def loaded(store: Any, classpath: str, flags: list[str]) -> Iterator[Loaded]:
     else:
         urls = ",".join(store.url_of(i) for i in range(store.nodes))
         arguments = [urls]
-    with running([*JAVA, *CLIENT_FLAGS, *flags, "-cp", classpath, main_class(store), *arguments]) as generator:
+    as_client = network.AS_CLIENT if store.options.round_trip_ms else ()
+    with running([*as_client, *JAVA, *CLIENT_FLAGS, *flags, "-cp", classpath, main_class(store), *arguments]) as generator:
         yield Loaded(store, generator)

@@ -2,6 +2,7 @@
 
 import dataclasses
 import fnmatch
+from typing import Literal
 
 CALLERS = 64
 FEW_CALLERS = 8
@@ -21,6 +22,8 @@ class Row:
     value_bytes: int = RECORD_BYTES
     # Each gets a ratio of its own in the last table.
     further_figures: tuple[str, ...] = ()
+    # The member of etcd whose zone the client shares, if any. In Kvorum no node leads, so there it is the first.
+    zone: Literal["leader", "follower"] | None = None
 
     def keys(self, most: int) -> int:
         return max(FEWEST_KEYS, min(most, most * RECORD_BYTES // self.value_bytes))
@@ -74,6 +77,9 @@ ROWS = (
     # Many large values at once would only queue for the same processors.
     *put_and_get("100kb-json", "JSON", 100_000, callers=16),
     *put_and_get("1mb-binary", "BINARY", 1_000_000, callers=4),
+    # Last, because Kvorum's client remembers the near node for a while.
+    Row("zone-follower", "get", FEW_CALLERS, {"kind": "ASCII"}, value_bytes=100, zone="follower"),
+    Row("zone-leader", "get", FEW_CALLERS, {"kind": "ASCII"}, value_bytes=100, zone="leader"),
 )
 
 
