@@ -3546,6 +3546,7 @@ function throwIfFailed({ error }, { signal }) {
 var MAX_BLIND_TTL = 6e4;
 var BLIND_TIMEOUT = { min: 1e3, afterWait: 500, max: 2e3 };
 var WAIT = { brief: 250, long: 2e3 };
+var MAX_INSERTS = 4;
 var FIRST_RESERVATION = 3e3;
 var TRANSITIONS = {
   insert: { granted: "ACQUIRED", queued: "QUEUED", refused: "REFUSED", failed: "REFUSED" },
@@ -3567,6 +3568,8 @@ var AcquisitionPlan = class {
   #terms;
   /** Whether any request has failed, so that a write may still arrive. */
   #hasFailed = false;
+  /** How many more inserts may ask for the whole lease. Any other step ends their series. */
+  #insertsLeft = MAX_INSERTS;
   /** The TTL of the next reservation. */
   #reservation = FIRST_RESERVATION;
   /** @param {Terms} terms */
@@ -3583,11 +3586,12 @@ var AcquisitionPlan = class {
     const wait2 = Math.min(left, connections === "free" ? WAIT.long : WAIT.brief);
     const reserve = { do: "reserve", wait: wait2, ttl: this.#reservation, if: "absent" };
     const askAgain = mayQueue && !this.#hasFailed ? reserve : { do: "read" };
+    const insert = { do: "insert", ttl, if: "absent" };
+    const mayInsert = this.#insertsLeft > 0 && !heldHere && mayWriteFirst(this.#terms, left);
     switch (this.state) {
       case "START":
-        if (heldHere || !mayWriteFirst(this.#terms, left)) return { do: "read" };
-        if (!mayQueue || this.#terms.mayResend) return { do: "insert", ttl, if: "absent" };
-        return { do: "insert", wait: WAIT.brief, ttl, if: "absent" };
+        if (!mayInsert) return { do: "read" };
+        return mayQueue && !this.#terms.mayResend ? { ...insert, wait: WAIT.brief } : insert;
       case "FREE":
         return { do: "claim", ttl, if: "absent" };
       case "OURS":
@@ -3595,7 +3599,8 @@ var AcquisitionPlan = class {
       case "HELD":
         return mayQueue ? reserve : { do: left > 0 ? "back_off" : "give_up" };
       case "QUEUED":
-        return left > 0 && connections !== "free" ? { do: "back_off" } : askAgain;
+        if (left > 0 && connections !== "free") return { do: "back_off" };
+        return mayInsert ? { ...insert, wait: WAIT.brief } : askAgain;
       case "REFUSED":
         return { do: left > 0 ? "back_off" : "read" };
       case "FAILED":
@@ -3613,6 +3618,7 @@ var AcquisitionPlan = class {
   record(step, answer) {
     this.state = Reflect.get(TRANSITIONS, step.do)[answer];
     if (answer === "failed") this.#hasFailed = true;
+    this.#insertsLeft = step.do === "insert" ? this.#insertsLeft - 1 : 0;
     if (step.do === "reserve" && (answer === "granted" || answer === "expired"))
       this.#reservation = Math.min(2 * this.#reservation, MAX_BLIND_TTL);
   }

@@ -1,6 +1,6 @@
 // Which request a lock's acquisition makes next. All clients run the cases in lock-cases.json.
 //
-// 1. A free lock takes one write. Only this first insert may wait with the whole lease, and briefly.
+// 1. A free lock takes one write. Only a few brief waits ask for the whole lease.
 // 2. A longer wait asks for a reservation: the same value with a short TTL. That is all that a waiter
 //    costs if it has vanished. No work runs under it, so losing it only costs time.
 // 3. A second write confirms the reservation. The lease and the fencing token come from that write.
@@ -56,6 +56,11 @@ export const MAX_BLIND_TTL = 60_000;
 const BLIND_TIMEOUT = { min: 1000, afterWait: 500, max: 2000 };
 /** A brief wait is a small part of the shortest lease. A node allows none beyond the long one. */
 const WAIT = { brief: 250, long: 2000 };
+/**
+ * Each saves a confirmation if it gets the lock. One long wait would keep a waiter that has
+ * vanished in the queue for longer.
+ */
+const MAX_INSERTS = 4;
 /** It outlasts a request's wait, so waiters that vanish together cost one reservation. */
 const FIRST_RESERVATION = 3000;
 
@@ -81,6 +86,8 @@ export class AcquisitionPlan {
   #terms;
   /** Whether any request has failed, so that a write may still arrive. */
   #hasFailed = false;
+  /** How many more inserts may ask for the whole lease. Any other step ends their series. */
+  #insertsLeft = MAX_INSERTS;
   /** The TTL of the next reservation. */
   #reservation = FIRST_RESERVATION;
 
@@ -101,12 +108,14 @@ export class AcquisitionPlan {
     const reserve = { do: 'reserve', wait, ttl: this.#reservation, if: 'absent' };
     /** @type {Step} */
     const askAgain = mayQueue && !this.#hasFailed ? reserve : { do: 'read' };
+    /** @type {Step} */
+    const insert = { do: 'insert', ttl, if: 'absent' };
+    const mayInsert = this.#insertsLeft > 0 && !heldHere && mayWriteFirst(this.#terms, left);
     switch (this.state) {
       case 'START':
-        if (heldHere || !mayWriteFirst(this.#terms, left)) return { do: 'read' };
+        if (!mayInsert) return { do: 'read' };
         // Where a request may be resent, an insert waits only without an id. A lease needs one.
-        if (!mayQueue || this.#terms.mayResend) return { do: 'insert', ttl, if: 'absent' };
-        return { do: 'insert', wait: WAIT.brief, ttl, if: 'absent' };
+        return mayQueue && !this.#terms.mayResend ? { ...insert, wait: WAIT.brief } : insert;
       case 'FREE':
         return { do: 'claim', ttl, if: 'absent' };
       case 'OURS':
@@ -115,7 +124,8 @@ export class AcquisitionPlan {
         return mayQueue ? reserve : { do: left > 0 ? 'back_off' : 'give_up' };
       case 'QUEUED':
         // The back-off leaves a scarce connection to the waiters for other locks.
-        return left > 0 && connections !== 'free' ? { do: 'back_off' } : askAgain;
+        if (left > 0 && connections !== 'free') return { do: 'back_off' };
+        return mayInsert ? { ...insert, wait: WAIT.brief } : askAgain;
       case 'REFUSED':
         return { do: left > 0 ? 'back_off' : 'read' };
       case 'FAILED':
@@ -134,6 +144,7 @@ export class AcquisitionPlan {
   record(step, answer) {
     this.state = Reflect.get(TRANSITIONS, step.do)[answer];
     if (answer === 'failed') this.#hasFailed = true;
+    this.#insertsLeft = step.do === 'insert' ? this.#insertsLeft - 1 : 0;
     // Another reservation is needed only if this one was too short, for the link or the clocks' skew.
     if (step.do === 'reserve' && (answer === 'granted' || answer === 'expired'))
       this.#reservation = Math.min(2 * this.#reservation, MAX_BLIND_TTL);

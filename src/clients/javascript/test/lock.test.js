@@ -74,14 +74,21 @@ test('a first write that met an outage is undone afterwards', async (t) => {
 
 test('a waiter keeps its place, reserves, and counts its lease and token from the confirmation', async (t) => {
   const pass = stopBothClocks(t);
-  const node = await mock(t, () => pass(50) ?? QUEUED, () => pass(50) ?? QUEUED,
+  const node = await mock(t, ...Array(5).fill(() => pass(50) ?? QUEUED),
     () => pass(1900) ?? { etag: 'reserved', timestamp: '1.00000' }, { etag: 'confirmed', timestamp: '2.00000' });
   const lock = await connect(t, [node]).lock('report', { maxWait: LONG, lease: 1000 });
   assert.deepEqual([lock.isHeld(), lock.token], [true, 2n << 16n]);
   assert.deepEqual(node.items.map(({ ttl, ifMatch }) => [ttl, ifMatch]),
-    [['11000ms', undefined], ['3000ms', undefined], ['3000ms', undefined], ['11000ms', 'reserved']]);
+    [...Array(4).fill(['11000ms', undefined]), ['3000ms', undefined], ['3000ms', undefined], ['11000ms', 'reserved']]);
   assert(node.items.every(({ first }) => first));
-  assert.deepEqual(node.waits, [[250, 0], [2000, 50], [2000, 100]]);
+  assert.deepEqual(node.waits, [[250, 0], [250, 50], [250, 100], [250, 150], [2000, 200], [2000, 250]]);
+});
+
+test('a waiter that gets the whole lease counts it from its last request', async (t) => {
+  const pass = stopBothClocks(t);
+  const node = await mock(t, ...Array(3).fill(() => pass(300) ?? QUEUED), () => pass(200) ?? 'ok');
+  const lock = await connect(t, [node]).lock('report', { maxWait: LONG, lease: 1000 });
+  assert.deepEqual([lock.isHeld(), operations(node)], [true, 'put put put put']);
 });
 
 test('a short wait queues too, names the holder, and leaves its place to the next', async (t) => {
@@ -174,9 +181,9 @@ test('a lock that is handed to a waiting task as its client closes is released',
 
 test('a queued insert is not hedged while its node responds to probes', async (t) => {
   const pass = stopBothClocks(t);
-  const [one, two] = [await mock(t, QUEUED, () => pass(1500) ?? setTimeout(150, 'ok'), 'ok'), await mock(t)];
+  const [one, two] = [await mock(t, ...Array(4).fill(QUEUED), () => pass(1500) ?? setTimeout(150, 'ok'), 'ok'), await mock(t)];
   await connect(t, [one, two]).lock('report');
-  assert.deepEqual([one.items.length, two.items.length], [3, 0]);
+  assert.deepEqual([one.items.length, two.items.length], [6, 0]);
 });
 
 test('a waiter leaves a frozen node with the same id, and then queues again', async (t) => {

@@ -67,7 +67,7 @@ class Acquisition:
         )
         self._error: KvorumError | None = None
         self._back_offs = 0
-        # Whether the last request was the first insert.
+        # Whether the last request was an insert with the whole lease.
         self._follows_insert = False
         # The fencing token of the write that was last granted, and the end of its lease.
         self._grant = (0, Expiry(0))
@@ -156,7 +156,7 @@ class Acquisition:
         return self._session.lock_waits.connections(len(self._session.lock_turns))
 
     async def _back_off(self, left: float) -> Answer:
-        # The first insert has learned nothing about the key, so a replay of once() needs no pause.
+        # An insert has learned nothing about the key, so a replay of once() needs no pause.
         if not self._follows_insert:
             longest = 1 if is_overload(self._error) else 0.25
             pause = backoff(self._back_offs, first=0.01, longest=longest)

@@ -1,7 +1,7 @@
 """Chooses the next step of an acquisition. All clients run the cases in lock-cases.json.
 
 1. A free lock takes one insert, or a read and a claim where an unowned lock would be costly.
-2. A waiter may vanish unnoticed, so only that first insert waits with the whole lease, and briefly.
+2. A waiter may vanish unnoticed, so only a few brief waits ask for the whole lease.
 3. Later waits ask for a reservation: the same value with a short TTL, under which no work runs.
    A second write confirms it, and the lease counts from that.
 4. After a failure each reservation follows a read, which finds a write of unknown outcome.
@@ -17,6 +17,9 @@ MIN_INSERT_TIMEOUT = 1
 MAX_INSERT_TTL = 60
 _BRIEF_WAIT = 0.25
 _LONG_WAIT = 2
+# Each saves a confirmation if it gets the lock. One long wait would keep a waiter that has vanished
+# in the queue for longer.
+_MAX_INSERTS = 4
 # It outlasts the longest wait, so waiters that vanish together cost one reservation.
 _FIRST_RESERVATION = 3
 _LONGEST_RESERVATION = 60
@@ -85,9 +88,11 @@ class AcquisitionPlan:
         self.state = State.START
         self._ttl = max(lease + margin, at_least)
         # A write gets past a node that hangs only if it may be retried.
-        self._may_insert = (
+        may_insert = (
             retry_writes and not reads_first and not at_least and self._ttl <= MAX_INSERT_TTL
         )
+        # Any other step ends their series.
+        self._inserts_left = _MAX_INSERTS if may_insert else 0
         self._reservation = _FIRST_RESERVATION
         self._has_failed = False
 
@@ -95,12 +100,12 @@ class AcquisitionPlan:
         """`left` is what remains of the wait. `is_held_here` means: by a caller of this client."""
         wait = min(left, _LONG_WAIT if connections == "free" else _BRIEF_WAIT)
         reserve = Step("reserve", self._reservation, wait)
+        insert = Step("insert", self._ttl, 0 if connections == "none" else _BRIEF_WAIT)
+        # A grant in the round of this client's own release would come before its close() could.
+        may_insert = self._inserts_left > 0 and left >= MIN_INSERT_TIMEOUT and not is_held_here
         match self.state:
-            # A grant in the round of this client's own release would come before its close() could.
-            case State.START if (
-                self._may_insert and left >= MIN_INSERT_TIMEOUT and not is_held_here
-            ):
-                return Step("insert", self._ttl, 0 if connections == "none" else _BRIEF_WAIT)
+            case State.START if may_insert:
+                return insert
             case State.FREE:
                 return Step("claim", self._ttl)
             case State.OURS:
@@ -115,6 +120,8 @@ class AcquisitionPlan:
                 return reserve
             case State.QUEUED if connections != "free":
                 return Step("back_off")
+            case State.QUEUED if may_insert:
+                return insert
             case State.HELD | State.REFUSED | State.FAILED:
                 return Step("back_off")
             case State.QUEUED | State.RESTED if connections != "none" and not self._has_failed:
@@ -124,6 +131,7 @@ class AcquisitionPlan:
 
     def record(self, step: Step, answer: Answer) -> None:
         self._has_failed |= answer == "failed"
+        self._inserts_left = self._inserts_left - 1 if step.do == "insert" else 0
         if step.do == "reserve" and answer in ("granted", "expired"):
             # Another is needed only if this one was too short, for the link or the clocks' skew.
             self._reservation = min(2 * self._reservation, _LONGEST_RESERVATION)

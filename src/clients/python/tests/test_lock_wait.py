@@ -26,12 +26,13 @@ def operations(node: MockNode) -> str:
 def test_a_waiter_keeps_its_place_through_several_requests_and_never_reads(
     mock: Mock, connect: Connect
 ) -> None:
-    node = mock(lambda: threading.Event().wait(0.05) or QUEUED, QUEUED, "ok")
+    node = mock(lambda: threading.Event().wait(0.05) or QUEUED, *[QUEUED] * 3, "ok")
     assert connect(node.url).lock("report", max_wait=math.inf, lease=9).is_held()
-    assert operations(node) == "put put put put"
+    assert [item.get("ttl") for item in node.items] == [*["19000ms"] * 4, "3000ms", "19000ms"]
     assert all(item["first"] for item in node.items)
-    assert node.waits[0][0] <= 250 and all(queue <= 2000 for queue, _ in node.waits)
-    assert node.waits[2][1] >= node.waits[1][1] >= 50
+    queue, waited = zip(*node.waits, strict=True)
+    assert max(queue[:4]) <= 250 and queue[4] <= 2000
+    assert waited[1] >= 50 and list(waited) == sorted(waited)
 
 
 @pytest.mark.parametrize(
@@ -51,9 +52,9 @@ def test_every_waiter_queues_with_a_reservation_and_gets_its_lease_from_the_conf
 
 
 def test_a_lost_reservation_means_that_the_lock_is_held(mock: Mock) -> None:
-    node = mock(QUEUED, "ok", TURNED_AWAY, "ok")
+    node = mock(*[QUEUED] * 4, "ok", TURNED_AWAY, "ok")
     with Kvorum(node.url, timeout=LONG) as kv, kv.lock("report", max_wait=LONG):
-        assert [item["ttl"] for item in node.items[1:]] == [
+        assert [item["ttl"] for item in node.items[4:]] == [
             "3000ms",
             "30000ms",
             "6000ms",
@@ -170,7 +171,7 @@ def test_a_waiter_leaves_a_frozen_node_with_the_same_id_and_then_queues_again(mo
     one.script = [lambda: one.awake.clear() or one.hang()]  # type: ignore[func-returns-value]
     with Kvorum(one.url, two.url, timeout=LONG) as kv:
         assert kv.lock("report", max_wait=LONG).is_held()
-    repeat, again, _ = two.items
+    repeat, again = two.items
     assert repeat["id"] == one.items[0]["id"] and "first" not in repeat and again["first"]
     assert two.waits[1][1] >= 100
 
@@ -205,7 +206,7 @@ def test_closing_a_client_takes_its_waiters_out_of_the_queue(mock: Mock) -> None
     assert operations(node) == "put put" and node.waits[1][0] == 0
 
 
-@pytest.mark.parametrize("refusals", [0, 1])
+@pytest.mark.parametrize("refusals", [0, 1, 4])
 def test_a_lock_or_reservation_that_arrives_while_its_client_closes_is_released(
     mock: Mock, connect: Connect, refusals: int
 ) -> None:

@@ -7,9 +7,10 @@ import java.time.Duration;
  * Decides the next step of an {@link Acquisition} from the answers so far. The Python and JavaScript clients have the same states, and all
  * three run {@code src/clients/lock-cases.json}.
  *
- * <p>A node may grant a lock to a waiter that has vanished unnoticed. So only a first, brief wait asks for the whole lease. Later waits ask
- * for a reservation, which is the same value with a short TTL. Its owner confirms it with a second write, and the lease, the minimum hold
- * time and the fencing token all come from that write. No work runs under a reservation, so losing one costs only time.
+ * <p>A node may grant a lock to a waiter that has vanished unnoticed. So only the first few waits ask for the whole lease, and they are
+ * brief. Later waits ask for a reservation, which is the same value with a short TTL. Its owner confirms it with a second write, and the
+ * lease, the minimum hold time and the fencing token all come from that write. No work runs under a reservation, so losing one costs only
+ * time.
  */
 final class AcquisitionPlan {
     /** A write without a read may hang in an outage. It needs this much of the wait. */
@@ -20,6 +21,9 @@ final class AcquisitionPlan {
 
     /** The wait of an insert with a whole lease, and of all inserts while connections are scarce. */
     private static final long BRIEF_WAIT_MILLIS = 250;
+
+    /** Each saves a confirmation if it gets the lock. One long wait would keep a waiter that has vanished in the queue for longer. */
+    private static final int MAX_INSERTS = 4;
 
     /** It outlasts the longest wait of a request, so waiters that vanish together cost one reservation. */
     private static final Duration FIRST_RESERVATION = Duration.ofSeconds(3);
@@ -106,6 +110,9 @@ final class AcquisitionPlan {
     /** Whether any request has failed. A write may then still arrive, and only a read would tell it from another's. */
     private boolean hasFailed;
 
+    /** How many more inserts may ask for the whole lease. Any other step ends their series. */
+    private int insertsLeft = MAX_INSERTS;
+
     /** The TTL of the next reservation. */
     private Duration reservation = FIRST_RESERVATION;
 
@@ -125,15 +132,19 @@ final class AcquisitionPlan {
     Step next(long leftMillis, Connections connections, boolean isHeldHere) {
         boolean hasTime = leftMillis > 0;
         boolean mayQueue = hasTime && connections != Connections.NONE;
+        // A grant in the round of this client's own release would come before the client could be closed.
+        boolean mayInsert = insertsLeft > 0 && !isHeldHere && mayWriteFirst(leftMillis);
         Action again = mayQueue && !hasFailed ? Action.RESERVE : Action.READ;
         Action action =
                 switch (state) {
-                    // A grant in the round of this client's own release would come before the client could be closed.
-                    case START -> !isHeldHere && mayWriteFirst(leftMillis) ? Action.INSERT : Action.READ;
+                    case START -> mayInsert ? Action.INSERT : Action.READ;
                     case FREE -> Action.CLAIM;
                     case OURS -> Action.CONFIRM;
                     case HELD -> mayQueue ? Action.RESERVE : hasTime ? Action.BACK_OFF : Action.GIVE_UP;
-                    case QUEUED -> hasTime && connections != Connections.FREE ? Action.BACK_OFF : again;
+                    case QUEUED ->
+                        hasTime && connections != Connections.FREE
+                                ? Action.BACK_OFF
+                                : mayInsert ? Action.INSERT : again;
                     // The last read names the holder, finds a write of unknown outcome, or shows an outage.
                     case REFUSED -> hasTime ? Action.BACK_OFF : Action.READ;
                     case FAILED -> hasTime ? Action.BACK_OFF : Action.GIVE_UP;
@@ -164,6 +175,7 @@ final class AcquisitionPlan {
 
     void record(Action action, Answer answer) {
         hasFailed |= answer == Answer.FAILED;
+        insertsLeft = action == Action.INSERT ? insertsLeft - 1 : 0;
         if (action == Action.RESERVE && (answer == Answer.GRANTED || answer == Answer.EXPIRED)) {
             // Another is needed only if this one was too short, for the link or for the skew of the nodes' clocks.
             Duration doubled = reservation.multipliedBy(2);

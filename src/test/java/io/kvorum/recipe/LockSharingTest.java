@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -66,16 +67,18 @@ class LockSharingTest {
                 .toList();
     }
 
-    @Test
-    void a_free_lock_takes_one_write_and_a_hand_over_only_the_release() {
+    @ParameterizedTest
+    @CsvSource({"100,1", "900,1", "1200,2"})
+    void a_free_lock_takes_one_write_and_a_hand_over_in_the_first_second_only_the_release(
+            long waitMillis, int requests) {
         Lease holder = cluster.await(take(LockOptions.DEFAULT));
         assertThat(cluster.requests).isOne();
         Future<Lease> waiter = take(PATIENT);
-        time.advance(100);
+        time.advance(waitMillis);
         cluster.requests = 0;
         holder.release();
-        assertThat(time.runUntil(waiter::succeeded, 20)).isTrue();
-        assertThat(cluster.requests).isOne();
+        assertThat(time.runUntil(waiter::succeeded, 20L * requests)).isTrue();
+        assertThat(cluster.requests).isEqualTo(requests);
     }
 
     @Test
@@ -89,6 +92,15 @@ class LockSharingTest {
         assertThat(clients).allMatch(each -> Math.abs(each.rounds.size() - rounds.size() / 8) <= 1);
         assertThat(cluster.reads).isZero();
         assertThat(cluster.requests).isLessThanOrEqualTo(2 * (rounds.size() + 8));
+    }
+
+    @Test
+    void clients_that_ask_several_times_for_each_turn_take_equal_turns() {
+        List<Regular> clients = regulars(32, 0);
+        time.advance(10_000);
+        int turns = clients.stream().mapToInt(each -> each.rounds.size()).sum();
+        assertThat(clients).extracting(Regular::longestMillis).allMatch(millis -> millis < 750);
+        assertThat(clients).allMatch(each -> Math.abs(each.rounds.size() - turns / 32) <= 1);
     }
 
     @Test

@@ -27,6 +27,9 @@ class LockWaitingTest {
     private static final LockOptions PATIENT = LockOptions.DEFAULT.maxWait(Duration.ofDays(1));
     private static final long WOKEN_MILLIS = 20;
 
+    /** After this time a waiter no longer asks for the whole lease. */
+    private static final long UNTIL_RESERVING_MILLIS = 1100;
+
     private final WatchedCluster cluster = new WatchedCluster();
     private final VirtualTime time = cluster.time;
 
@@ -49,7 +52,7 @@ class LockWaitingTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true,4,20", "false,48,520"})
+    @CsvSource({"true,6,20", "false,48,520"})
     void a_waiter_does_not_spin_and_gets_the_lock_soon_and_leaves_nothing_behind(
             boolean hasRoom, int requests, long millis) {
         cluster.hasRoom = hasRoom;
@@ -80,6 +83,18 @@ class LockWaitingTest {
         time.advance(100);
         assertThat(served).containsExactly(0, 1, 2, 3, 4);
         assertThat(cluster.reads).isZero();
+    }
+
+    /** The later waiter's request is then the older one in the queue. */
+    @ParameterizedTest
+    @ValueSource(longs = {300, 550, 800, 1050})
+    void a_waiter_that_has_just_asked_again_keeps_its_place(long afterMillis) {
+        Lease holder = cluster.await(take());
+        Future<Lease> waiter = take();
+        time.advance(125);
+        take();
+        time.advance(afterMillis - 125);
+        assertThat(passesWithin(WOKEN_MILLIS, holder, waiter)).isTrue();
     }
 
     @Test
@@ -143,7 +158,7 @@ class LockWaitingTest {
     private Future<Lease> reservedBy(LockOptions options, Future<Void> cancelled) {
         Lease holder = cluster.await(take());
         Future<Lease> waiter = cluster.program().queue("job").take(options, cancelled);
-        time.advance(1000);
+        time.advance(UNTIL_RESERVING_MILLIS);
         cluster.key("lock:job").plan(Fault.NONE, Fault.ANSWER_LATE);
         cluster.await(holder.release());
         assertThat(cluster.key("lock:job").value()).isNotNull();
@@ -358,7 +373,7 @@ class LockWaitingTest {
         for (int i = 0; i < 300; i++) {
             take().onSuccess(served::add).onSuccess(lease -> time.scheduler().after(10, lease::release));
         }
-        time.advance(100);
+        time.advance(UNTIL_RESERVING_MILLIS);
         holder.release();
         time.runUntil(() -> served.size() == 30, 10_000);
         cluster.requests = 0;

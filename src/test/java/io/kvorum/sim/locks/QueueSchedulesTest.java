@@ -41,6 +41,10 @@ class QueueSchedulesTest {
     private static final long PATIENT = 60_000;
     private static final long STEP_MILLIS = 30;
     private static final long RESERVATION_MILLIS = 3_000;
+
+    /** After this time a waiter no longer asks for the whole lease. */
+    private static final long UNTIL_RESERVING_MILLIS = 1_100;
+
     private static final int NODES = 4;
 
     private final SimCluster cluster = new SimCluster(
@@ -336,13 +340,46 @@ class QueueSchedulesTest {
         List<LockClient> gone = List.of(reserving(0), reserving(1), reserving(3));
         gone.forEach(this::waits);
         Future<Grant> next = waits(reserving(2));
-        advance(500);
+        advance(UNTIL_RESERVING_MILLIS);
         gone.forEach(LockClient::vanish);
 
         holder.release(held);
 
         granted(next, RESERVATION_MILLIS + 4 * STEP_MILLIS);
         assertThat(cluster.coverage().times("key granted to a vanished waiter")).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {100, 400, 900})
+    void a_waiter_that_vanishes_in_its_first_second_soon_leaves_the_queue(long afterMillis) {
+        LockClient holder = client(0);
+        Grant held = granted(holder.acquire(0), STEP_MILLIS);
+        LockClient gone = reserving(1);
+        gone.acquire(10_000);
+        advance(afterMillis);
+        gone.vanish();
+        Future<Grant> next = reserving(2).acquire(10_000);
+        advance(300);
+
+        holder.release(held);
+
+        granted(next, STEP_MILLIS);
+    }
+
+    /** The first waiter has just asked again, so the other's request is the older one. */
+    @ParameterizedTest
+    @ValueSource(longs = {320, 570, 820, 1080})
+    void a_waiter_keeps_its_place_from_one_brief_wait_to_the_next(long afterMillis) {
+        LockClient holder = client(0);
+        Grant held = granted(holder.acquire(0), STEP_MILLIS);
+        Future<Grant> first = reserving(1).acquire(10_000);
+        advance(125);
+        reserving(2).acquire(10_000);
+        advance(afterMillis - 125);
+
+        holder.release(held);
+
+        granted(first, 2 * STEP_MILLIS);
     }
 
     @Test
@@ -354,7 +391,7 @@ class QueueSchedulesTest {
         slow.stallBeforeConfirming(RESERVATION_MILLIS + 500);
         Future<Grant> stalled = waits(slow);
         Future<Grant> passing = waits(next);
-        advance(500);
+        advance(UNTIL_RESERVING_MILLIS);
 
         holder.release(held);
         Grant passed = granted(passing, RESERVATION_MILLIS + 4 * STEP_MILLIS);
