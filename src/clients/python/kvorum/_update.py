@@ -52,7 +52,8 @@ class Update:
         self._pacing = session.update_pacing[key]
         self._turn = _TURN
         self._attempted_at = now()
-        self._function_seconds = 0.0
+        # Whether the last call of the function has outlasted its turn.
+        self._was_slow = False
 
     async def run(self) -> Any:
         value = await self._session.admit(self._retry, self._ticket)
@@ -65,7 +66,7 @@ class Update:
             try:
                 return await self._session.update_turns.run(
                     self._key,
-                    self._attempt,
+                    self._take_turn,
                     since=waiting_since,
                     deadline=self._deadline,
                     ticket=self._ticket,
@@ -73,24 +74,25 @@ class Update:
             except (ConditionFailedError, UnavailableError) as error:
                 if self._ticket.is_refused:
                     raise queue_full_error() from None
-                duration = now() - self._attempted_at
                 if isinstance(error, UnavailableError):
                     pause = backoff(attempt, first=0.004, longest=LONGEST_RETRY_PAUSE)
                 else:
-                    # A growing pause would make the loser of a conflict ever less likely to win.
-                    pause = max(
-                        _SHORTEST_RETRY_PAUSE, uniform(0, min(duration, LONGEST_RETRY_PAUSE))
-                    )
+                    pause = self._conflict_pause()
                 if pause > self._deadline.remaining():
                     if isinstance(error, ConditionFailedError):
                         raise self._contention_error(error) from None
                     raise
             # A slow function needs a longer turn to win, and waits behind the others for it. The
             # turn doubles, so the default timeout restarts for only a few such waits.
-            if self._function_seconds > self._turn:
+            if self._was_slow:
                 waiting_since = self._enter_queue()
-            self._turn = max(self._turn, 2 * self._function_seconds)
+                self._was_slow = False
             await self._session.runtime.sleep(pause)
+
+    def _conflict_pause(self) -> float:
+        """A growing pause would make the loser of a conflict ever less likely to win."""
+        duration = now() - self._attempted_at
+        return max(_SHORTEST_RETRY_PAUSE, uniform(0, min(duration, LONGEST_RETRY_PAUSE)))
 
     def _enter_queue(self) -> float:
         """Returns the time that orders this update behind all that wait now."""
@@ -111,11 +113,18 @@ class Update:
         turn = max(_TURN, min(self._turn, self._deadline.remaining()))
         turns.hold_until(self._key, self._ticket, called_at + turn)
         new = await self._session.runtime.call_application(self._change, old)
-        self._function_seconds = now() - called_at
+        seconds = now() - called_at
+        self._was_slow = seconds > self._turn
+        self._turn = max(self._turn, 2 * seconds)
         turns.hold_until(self._key, self._ticket, now() + self._timeout)
         return new
 
-    async def _attempt(self, has_turn: bool) -> Any:
+    async def _take_turn(self, has_turn: bool) -> Any:
+        """The loser of a conflict keeps its turn.
+
+        Otherwise a younger update would win in its place, and the loser would sit out the pause
+        that follows, only to meet the rivals again.
+        """
         self._deadline.leave_queue()
         if not has_turn:
             raise UnavailableError(
@@ -124,7 +133,16 @@ class Update:
             )
         # The pause for rivals is part of the turn, so the whole queue waits.
         pause = min(self._pacing.take_pause(now()), self._deadline.remaining() / 4)
-        await self._session.runtime.sleep(pause)
+        while True:
+            await self._session.runtime.sleep(pause)
+            try:
+                return await self._attempt()
+            except ConditionFailedError:
+                pause = self._conflict_pause()
+                if self._was_slow or self._ticket.is_refused or pause > self._deadline.remaining():
+                    raise
+
+    async def _attempt(self) -> Any:
         self._attempted_at = now()
         entry, response = await self._read()
         stored = StoredValue(entry.value, response) if entry else None

@@ -425,7 +425,7 @@ def test_updates_of_one_client_do_not_collide_on_a_slow_link(mock: Mock) -> None
     assert [item["op"] for item in node.items] == ["get", "put"] * 3
 
 
-def test_the_loser_of_a_conflict_keeps_its_place_in_the_queue_on_a_slow_link(mock: Mock) -> None:
+def test_the_loser_of_a_conflict_keeps_its_turn_on_a_slow_link(mock: Mock) -> None:
     node = mock(slowly("ok"), FAILED, slowly("ok"))
     attempts: list[str] = []
 
@@ -441,7 +441,7 @@ def test_the_loser_of_a_conflict_keeps_its_place_in_the_queue_on_a_slow_link(moc
             await asyncio.gather(update("loser"), update("second"), update("third"))
 
     asyncio.run(main())
-    assert attempts == ["loser", "second", "loser", "third"]
+    assert attempts == ["loser", "loser", "second", "third"]
 
 
 def test_a_slow_update_lets_others_pass_and_gets_a_longer_turn_after_a_conflict(mock: Mock) -> None:

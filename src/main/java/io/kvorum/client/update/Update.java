@@ -92,7 +92,7 @@ public final class Update {
     record State(Value value, String etag, Instant expires, long sentNanos) {}
 
     /**
-     * The policy that decides when an attempt may begin. An attempt's time at the head of its key's queue is called its
+     * The policy that decides when an attempt may begin. An update's time at the head of its key's queue is called its
      * turn.
      */
     public interface Turns {
@@ -108,7 +108,7 @@ public final class Update {
         Future<UpdateTurn> take(String key, long queuedNanos, long waitMillis, long holdMillis);
     }
 
-    /** One attempt's time at the head of its key's queue. */
+    /** An update's time at the head of its key's queue: one attempt, and its retries after conflicts. */
     interface UpdateTurn {
         /**
          * Returns a state from the previous turn that is as good as a read by this attempt, or null if the attempt has
@@ -121,6 +121,11 @@ public final class Update {
         /** Runs the application's function, under the turn's time limit. */
         default Future<Value> runFunction(Supplier<Future<Value>> function) {
             return function.get();
+        }
+
+        /** Records a conflict, and keeps the turn for a retry after this delay. Returns false, and does neither, if the turn is over. */
+        default boolean keep(long delayMillis) {
+            return false;
         }
 
         /**
@@ -183,17 +188,21 @@ public final class Update {
                 .compose(inherited -> inherited != null ? Future.succeededFuture(inherited) : read())
                 .compose(before -> change(turn, before))
                 .onComplete(ended -> {
-                    if (!turn.end(known, outcome)) {
-                        // A slow function must not take every other turn.
-                        queuedNanos = ClientClock.nanoTime();
-                        holdMillis = Math.min(2 * holdMillis, LONGEST_WAIT.toMillis());
-                    }
                     if (ended.succeeded()) {
+                        end(turn);
                         result.complete(ended.result());
                     } else {
-                        failed(ended.cause(), ClientClock.nanoTime() - begunNanos);
+                        failed(turn, ended.cause(), ClientClock.nanoTime() - begunNanos);
                     }
                 });
+    }
+
+    private void end(UpdateTurn turn) {
+        if (!turn.end(known, outcome)) {
+            // A slow function must not take every other turn.
+            queuedNanos = ClientClock.nanoTime();
+            holdMillis = Math.min(2 * holdMillis, LONGEST_WAIT.toMillis());
+        }
     }
 
     private Future<State> read() {
@@ -272,15 +281,22 @@ public final class Update {
         return type == null ? Utf8.isValid(value.bytes()) : type.equals(type.strip());
     }
 
-    private void failed(Throwable failure, long attemptNanos) {
+    private void failed(UpdateTurn turn, Throwable failure, long attemptNanos) {
         boolean isSafe = failure instanceof ConditionFailedException || failure instanceof UnavailableException;
         long pauseMillis = outcome == Outcome.LOST
                 ? Pacing.retryDelayMillis(attemptNanos, ENTROPY)
                 : BACKOFF.delayMillis(++unavailableAttempts);
-        if (isSafe && Duration.ofMillis(pauseMillis).compareTo(left()) < 0) {
-            pause(pauseMillis).onComplete(rested -> queue(failure), closed -> result.fail(failure));
-        } else {
+        if (!isSafe || Duration.ofMillis(pauseMillis).compareTo(left()) >= 0) {
+            end(turn);
             result.fail(failure);
+        } else if (outcome == Outcome.LOST && turn.keep(pauseMillis)) {
+            pause(pauseMillis).onComplete(rested -> attempt(turn), closed -> {
+                turn.end(null, Outcome.NONE);
+                result.fail(failure);
+            });
+        } else {
+            end(turn);
+            pause(pauseMillis).onComplete(rested -> queue(failure), closed -> result.fail(failure));
         }
     }
 

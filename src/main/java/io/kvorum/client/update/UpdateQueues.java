@@ -34,6 +34,8 @@ import java.util.function.Supplier;
  *       inheriting update began to wait. The key then had that state during the update's own call, which is what a
  *       linearizable read guarantees.
  *   <li>A client that is busy with a key pauses between turns as {@link Pacing} says, so that other clients get to write.
+ *   <li>The loser of a conflict keeps its turn. Otherwise a younger update would win in its place, and the loser would
+ *       sit out the pause that follows, only to meet the rivals again.
  * </ol>
  */
 public final class UpdateQueues implements Update.Turns {
@@ -71,7 +73,7 @@ public final class UpdateQueues implements Update.Turns {
         private Ticket holder;
     }
 
-    /** One attempt's place in a queue, and then its turn. */
+    /** An update's place in a queue, and then its turn. */
     private final class Ticket implements UpdateTurn {
         private final String key;
         private final Queue queue;
@@ -81,7 +83,7 @@ public final class UpdateQueues implements Update.Turns {
         private final long holdMillis;
         private final Promise<UpdateTurn> granted = Promise.promise();
 
-        /** When the ticket began to wait, and later when its turn began. */
+        /** When the ticket began to wait, and later when its latest attempt began. */
         private long sinceNanos = nanoTime.getAsLong();
 
         /** The timer that ends the wait, and later the turn; null during a turn unless its function delays another update. */
@@ -110,6 +112,11 @@ public final class UpdateQueues implements Update.Turns {
         public Future<Value> runFunction(Supplier<Future<Value>> function) {
             enterFunction(this);
             return function.get().andThen(ended -> leaveFunction(this));
+        }
+
+        @Override
+        public boolean keep(long delayMillis) {
+            return keepTurn(this, delayMillis);
         }
 
         @Override
@@ -209,6 +216,17 @@ public final class UpdateQueues implements Update.Turns {
         if (ticket.isInFunction) {
             endTurn(ticket, null, Update.Outcome.NONE);
         }
+    }
+
+    private synchronized boolean keepTurn(Ticket ticket, long delayMillis) {
+        if (ticket.queue.holder != ticket) {
+            return false;
+        }
+        long nowNanos = nanoTime.getAsLong();
+        pacing(ticket.key).lost(ticket.sinceNanos, nowNanos);
+        ticket.sinceNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(delayMillis);
+        ticket.inherited = null;
+        return true;
     }
 
     private synchronized boolean endTurn(Ticket ticket, Update.State left, Update.Outcome outcome) {

@@ -69,6 +69,11 @@ class UpdateQueuesTest {
             }
 
             @Override
+            public boolean keep(long delayMillis) {
+                return turn.keep(delayMillis);
+            }
+
+            @Override
             public boolean end(Update.State left, Update.Outcome outcome) {
                 return turn.end(left, Update.Outcome.NONE);
             }
@@ -249,6 +254,34 @@ class UpdateQueuesTest {
             nanos.addAndGet(Duration.ofMillis(50).toNanos());
             return Future.succeededFuture(appended(before, "."));
         };
+    }
+
+    @Test
+    void the_loser_of_a_conflict_keeps_its_turn_and_reads_again() {
+        Future<Value> first = held(Value.text("a"));
+        AtomicInteger conflicts = new AtomicInteger(3);
+        Future<Value> loser = update(before -> conflicts.getAndDecrement() > 0
+                ? store.put("k", appended(before, "-"), PutOptions.DEFAULT).map(Value.text("too late"))
+                : Future.succeededFuture(appended(before, "b")));
+        Future<Value> younger = append("c");
+        open();
+
+        await(Future.all(first, loser));
+        assertThat(await(younger).asText()).isEqualTo("a---bc");
+    }
+
+    @Test
+    void a_conflict_in_a_turn_that_is_kept_still_earns_rivals_a_pause() {
+        AtomicLong nanos = new AtomicLong();
+        UpdateQueues paced = new UpdateQueues(vertx, nanos::get);
+        UpdateTurn turn = await(paced.take("k", 0, LONG.toMillis(), LONG.toMillis()));
+        nanos.set(Duration.ofSeconds(1).toNanos());
+        assertThat(turn.keep(0)).isTrue();
+        turn.end(null, Update.Outcome.WON);
+
+        assertThat(turn.keep(0)).isFalse();
+        assertThat(onContext(() -> paced.take("k", 0, LONG.toMillis(), 1).isComplete()))
+                .isFalse();
     }
 
     @Test
