@@ -360,7 +360,8 @@ def test_clients_get_a_lock_in_order_of_arrival_but_not_one_that_was_cancelled(
     kv: Kvorum, nodes: str, key: str
 ) -> None:
     async def wait(number: int) -> None:
-        async with AsyncKvorum(nodes, timeout=LONG) as own, own.lock(key, max_wait=LONG):
+        # A lease of over a minute rules out the brief waits, between which a waiter is in no queue.
+        async with AsyncKvorum(nodes, timeout=LONG) as own, own.lock(key, lease=61, max_wait=LONG):
             served.append(number)
 
     async def main() -> None:

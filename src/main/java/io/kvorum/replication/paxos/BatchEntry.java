@@ -29,8 +29,8 @@ final class BatchEntry {
     private final WriteRequest request;
     private final RateLimitEffects limits;
 
-    /** The last write of each state that would decide this write if it were chosen. */
-    private final List<Sibling> proposed = new ArrayList<>(1);
+    /** The states that would decide this write if they were chosen. */
+    private final List<Proposal> proposed = new ArrayList<>(1);
 
     /** The receipt from the latest round; null if that round gave a {@link #failure} instead, or there was no round. */
     private Receipt receipt;
@@ -40,6 +40,17 @@ final class BatchEntry {
     /** Whether some replica may hold this write. */
     private boolean mayBeWritten;
 
+    /**
+     * @param last the last write of a proposed state
+     * @param replaced the dot of the last write before it; null if that is unknown, or is still the last
+     */
+    private record Proposal(Sibling last, Dot replaced) {
+        /** No round after a chosen one can find the write that it has replaced. */
+        boolean hasLostTo(Sibling found) {
+            return found != null && found.dot().equals(replaced);
+        }
+    }
+
     BatchEntry(PendingWrite write, ReceiptStore store, RateLimitEffects limits) {
         this.write = write;
         this.store = store;
@@ -47,7 +58,7 @@ final class BatchEntry {
         this.limits = limits;
         if (write.sent() != null) {
             mayBeWritten = true;
-            proposed.add(write.sent());
+            proposed.add(new Proposal(write.sent(), null));
         }
     }
 
@@ -94,6 +105,8 @@ final class BatchEntry {
      */
     private boolean mayHaveStood(Round round) {
         return proposed.stream()
+                .filter(proposal -> !proposal.hasLostTo(round.found().last()))
+                .map(Proposal::last)
                 .anyMatch(last -> round.found().context().covers(last.dot())
                         || Acceptor.isBelowFloor(last.timestamp(), round.floorMillis()));
     }
@@ -135,7 +148,8 @@ final class BatchEntry {
     /** Notes the last write of the state that the round proposes. */
     void noteProposal(Round round, Sibling last) {
         if (receipt != null && store.endRound(round, last, receipt)) {
-            proposed.add(last);
+            Sibling found = round.found().last();
+            proposed.add(new Proposal(last, found == null || found.dot().equals(last.dot()) ? null : found.dot()));
             mayBeWritten |= isApplied();
         }
     }

@@ -36,6 +36,22 @@ class WithoutIdSchedulesTest {
         assertThat(script.readWithout(home).value()).isEqualTo("1");
     }
 
+    @Test
+    void add_that_only_a_read_has_preempted_succeeds() {
+        script.call(home, RegisterOperation.add(1));
+        Hold accepts = script.hold(Calls.ACCEPTS, b, home, c);
+        Pending add = script.submit(b, RegisterOperation.add(1));
+        assertThat(script.readWithout(b).value()).isEqualTo("1");
+        // The add's dot spreads in the contexts, although its value has lost.
+        script.transfer(b, home);
+        script.transfer(b, c);
+
+        accepts.release();
+
+        assertThat(add.awaitResult().value()).isEqualTo("2");
+        assertThat(script.readWithout(home).value()).isEqualTo("2");
+    }
+
     private Future<List<JsonObject>> limit(SimNode node, int cost) {
         Future<List<JsonObject>> result = node.process()
                 .batch(List.of(
