@@ -398,6 +398,9 @@ async function wasApplied(write) {
     throw error;
   }
 }
+function wasNotStarted(error) {
+  return error instanceof UnavailableError && "queuedMs" in error.problem;
+}
 
 // src/bytes.js
 var { Buffer: Buffer2 } = globalThis;
@@ -2232,7 +2235,7 @@ var Batch = class _Batch {
   /**
    * @param {import('./cluster.js').Cluster} cluster
    * @param {Call[]} calls only reads, only writes, a pipeline, or one page
-   * @param {{ onServed(): void, onOverloaded?(key: string): void, releaseConnection(): void }} listener
+   * @param {{ onServed(): void, onOverloaded?(): void, releaseConnection(): void }} listener
    */
   constructor(cluster, calls, listener) {
     this.#cluster = cluster;
@@ -2325,7 +2328,7 @@ var Batch = class _Batch {
   #receive(attempt, call, result) {
     const { error } = result;
     if (error) this.#failures.set(attempt.endpoint, error.message);
-    if (isOverload(error) && call.operation) this.#listener.onOverloaded?.(call.operation.key);
+    if (wasNotStarted(error)) this.#listener.onOverloaded?.();
     if (isUnrepeatable(error) && this.#open.size > 1) return;
     if (attempt.isUnauthenticated || attempt.isTooLarge) {
       call.write?.recordNotApplied(attempt);
@@ -2393,7 +2396,7 @@ var Batch = class _Batch {
   async #retry(attempt, errors) {
     const mayHaveMoved2 = !attempt.isSent && this.#cluster.transport.mayHaveMoved?.(attempt.endpoint.url, this.#startedAt);
     const isUndecided = mayHaveMoved2 || this.#open.size > 0 || this.#writes().some((write) => write.isInDoubt);
-    if (errors.some(isOverload)) this.#dropLateCalls(Infinity);
+    if (errors.some(wasNotStarted)) this.#dropLateCalls(Infinity);
     const plan = this.#policy.retry(attempt, { errors, isUndecided });
     if (plan?.delay) {
       await this.#waitFor({ timeout: plan.delay });
@@ -2750,6 +2753,14 @@ var Backlog = class {
     if (sentAt >= this.#movedAt) this.#movedAt = -Infinity;
   }
   /**
+   * A node could not start a call in time. The calls that join from now on belong to no burst.
+   * @param {number} time
+   */
+  recordRefusal(time) {
+    this.recordMove(time);
+    this.#beganAt = Math.min(this.#beganAt, time - BURST);
+  }
+  /**
    * A call that left at its last moment would waste a node's work, and end in doubt.
    * @param {number} joinedAt
    * @param {number} left what remains of its timeout
@@ -2763,7 +2774,7 @@ var Backlog = class {
    * @param {number} time
    */
   isOverload(joinedAt, time) {
-    return joinedAt - this.#beganAt >= BURST && time - this.#movedAt <= STANDSTILL;
+    return joinedAt - BURST >= this.#beganAt && time - this.#movedAt <= STANDSTILL;
   }
 };
 
@@ -2791,11 +2802,6 @@ var Outbox = class {
   /** @type {Map<Batch, { isExplicit: boolean }>} */
   #inFlight = /* @__PURE__ */ new Map();
   #callLimit = MIN_CALLS_IN_FLIGHT;
-  /**
-   * The key of the call that a node last refused.
-   * @type {string | undefined}
-   */
-  #refusedKey;
   #backlog = new Backlog();
   /** Whether the last flush has left calls behind. */
   #isBacklogged = false;
@@ -2941,7 +2947,10 @@ var Outbox = class {
     const { latency } = this.#backlog;
     const batch = new Batch(this.#cluster, calls, {
       onServed: () => this.#recordServed(sentAt, latency),
-      onOverloaded: (key) => this.#recordOverloaded(key),
+      onOverloaded: () => {
+        this.#callLimit = Math.max(MIN_CALLS_IN_OVERLOAD, Math.floor(this.#callLimit / 2));
+        this.#backlog.recordRefusal(now());
+      },
       releaseConnection: () => {
         this.#inFlight.delete(batch);
         this.#scheduleFlush();
@@ -2949,16 +2958,6 @@ var Outbox = class {
     });
     this.#inFlight.set(batch, { isExplicit: Boolean(calls[0].part) });
     void batch.run();
-  }
-  /**
-   * Refusals of one key show only that this key is hot.
-   * @param {string} key
-   */
-  #recordOverloaded(key) {
-    if (key !== (this.#refusedKey ?? key)) {
-      this.#callLimit = Math.max(MIN_CALLS_IN_OVERLOAD, Math.floor(this.#callLimit / 2));
-    }
-    this.#refusedKey = key;
   }
   /**
    * @param {number} sentAt

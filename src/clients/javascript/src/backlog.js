@@ -39,6 +39,15 @@ export class Backlog {
   }
 
   /**
+   * A node could not start a call in time. The calls that join from now on belong to no burst.
+   * @param {number} time
+   */
+  recordRefusal(time) {
+    this.recordMove(time);
+    this.#beganAt = Math.min(this.#beganAt, time - BURST);
+  }
+
+  /**
    * A call that left at its last moment would waste a node's work, and end in doubt.
    * @param {number} joinedAt
    * @param {number} left what remains of its timeout
@@ -53,6 +62,6 @@ export class Backlog {
    * @param {number} time
    */
   isOverload(joinedAt, time) {
-    return joinedAt - this.#beganAt >= BURST && time - this.#movedAt <= STANDSTILL;
+    return joinedAt - BURST >= this.#beganAt && time - this.#movedAt <= STANDSTILL;
   }
 }

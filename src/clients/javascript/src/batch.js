@@ -1,6 +1,6 @@
 import { Attempt } from './attempt.js';
 import { healthiest } from './endpoints.js';
-import { isOverload, UnavailableError } from './errors.js';
+import { UnavailableError, wasNotStarted } from './errors.js';
 import { RetryPolicy } from './retries.js';
 import { now, onAbort, startTimer } from './time.js';
 import { isUnrepeatable } from './writes.js';
@@ -41,7 +41,7 @@ export class Batch {
   /**
    * @param {import('./cluster.js').Cluster} cluster
    * @param {Call[]} calls only reads, only writes, a pipeline, or one page
-   * @param {{ onServed(): void, onOverloaded?(key: string): void, releaseConnection(): void }} listener
+   * @param {{ onServed(): void, onOverloaded?(): void, releaseConnection(): void }} listener
    */
   constructor(cluster, calls, listener) {
     this.#cluster = cluster;
@@ -145,7 +145,7 @@ export class Batch {
   #receive(attempt, call, result) {
     const { error } = result;
     if (error) this.#failures.set(attempt.endpoint, error.message);
-    if (isOverload(error) && call.operation) this.#listener.onOverloaded?.(call.operation.key);
+    if (wasNotStarted(error)) this.#listener.onOverloaded?.();
     // Nodes cannot replay every response, such as a large taken value. Another attempt may bring
     // it.
     if (isUnrepeatable(error) && this.#open.size > 1) return;
@@ -232,7 +232,7 @@ export class Batch {
     const isUndecided =
       mayHaveMoved || this.#open.size > 0 || this.#writes().some((write) => write.isInDoubt);
     // An overloaded node takes long even to refuse.
-    if (errors.some(isOverload)) this.#dropLateCalls(Infinity);
+    if (errors.some(wasNotStarted)) this.#dropLateCalls(Infinity);
     const plan = this.#policy.retry(attempt, { errors, isUndecided });
     if (plan?.delay) {
       await this.#waitFor({ timeout: plan.delay });

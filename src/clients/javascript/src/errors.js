@@ -235,3 +235,12 @@ export async function wasApplied(write) {
     throw error;
   }
 }
+
+/**
+ * Returns whether a node lacked the processor time to start a call. Its other refusals as
+ * overloaded concern one key or a slow disk, and must not hold up the remaining calls.
+ * @param {unknown} error
+ */
+export function wasNotStarted(error) {
+  return error instanceof UnavailableError && 'queuedMs' in error.problem;
+}

@@ -12,7 +12,7 @@ import { connect, mock, problem, stopClock, until } from './support.js';
 /** @type {{ cases: Record<string, Json> }} */
 const { cases } = JSON.parse(readFileSync(new URL('../../backlog-cases.json', import.meta.url), 'utf8'));
 
-for (const [name, { rounds, pause = 0, emptyAt, sentAt, joinedAt, left, tooLate, overload }] of Object.entries(cases)) {
+for (const [name, { rounds, pause = 0, emptyAt, sentAt, refused, joinedAt, left, tooLate, overload }] of Object.entries(cases)) {
   test(name, () => {
     const backlog = new Backlog();
     let time = 0;
@@ -23,6 +23,7 @@ for (const [name, { rounds, pause = 0, emptyAt, sentAt, joinedAt, left, tooLate,
       if (time === emptyAt) backlog.recordEmpty(sentAt);
       else backlog.recordMove(time);
     }
+    if (refused) backlog.recordRefusal(time);
     assert.deepEqual([backlog.isTooLate(joinedAt, left), backlog.isOverload(joinedAt, time + pause)], [tooLate, overload]);
   });
 }
@@ -84,12 +85,14 @@ test('once() goes on after a node has refused it as overloaded', async (t) => {
   await assert.rejects(call, { name: 'AbortError' });
 });
 
-for (const [keys, size] of /** @type {const} */ ([[['a', 'b'], 32], [['a', 'a'], 64]])) {
-  test(`after refusals of ${keys}, the next batch has ${size} calls`, async (t) => {
+const NOT_STARTED = { ...problem(503, 'overloaded'), queuedMs: 200 };
+
+for (const [cause, refusal, size] of /** @type {const} */ ([['load', NOT_STARTED, 32], ['a disk', problem(503, 'overloaded'), 64]])) {
+  test(`after a refusal because of ${cause}, the next batch has ${size} calls`, async (t) => {
     const advance = stopClock(t);
-    const node = await mock(t, () => (advance(2000), problem(503, 'overloaded')));
+    const node = await mock(t, () => (advance(2000), refusal));
     const kv = connect(t, [node]);
-    for (const key of keys) await kv.get(key, { timeout: 2100 }).catch(() => {});
+    await kv.get('a', { timeout: 2100 }).catch(() => {});
     /** @type {number[]} */
     const sizes = [];
     node.script = [(items) => (sizes.push(items.length), 'ok')];
@@ -100,9 +103,9 @@ for (const [keys, size] of /** @type {const} */ ([[['a', 'b'], 32], [['a', 'a'],
 
 test('in a known overload, a queued call needs half of its timeout', async (t) => {
   const advance = stopClock(t);
-  const node = await mock(t, () => (advance(2000), problem(503, 'overloaded')));
+  const node = await mock(t, () => (advance(2000), NOT_STARTED));
   const kv = connect(t, [node], { connections: 1, timeout: 30_000 });
-  for (const key of ['a', 'b']) await kv.get(key, { timeout: 2100 }).catch(() => {});
+  await kv.get('a', { timeout: 2100 }).catch(() => {});
   node.items = [];
   node.script = [() => (advance(1000), 'ok')];
   await Promise.allSettled(Array.from({ length: 40 }, (_, key) => kv.put(`k${key}`, 1)));
@@ -112,7 +115,7 @@ test('in a known overload, a queued call needs half of its timeout', async (t) =
 for (const [took, attempts] of [[3000, 1], [4000, 0]]) {
   test(`overloaded after ${took} of 5000 ms leads to ${attempts} attempts elsewhere`, async (t) => {
     const advance = stopClock(t);
-    const slow = await mock(t, () => (advance(took), problem(503, 'overloaded')));
+    const slow = await mock(t, () => (advance(took), NOT_STARTED));
     const other = await mock(t);
     await connect(t, [slow, other], { timeout: 5000 }).put('k', 1).catch(() => {});
     assert.equal(other.items.length, attempts);

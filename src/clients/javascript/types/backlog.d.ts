@@ -15,6 +15,11 @@ export class Backlog {
      */
     recordEmpty(sentAt: number): void;
     /**
+     * A node could not start a call in time. The calls that join from now on belong to no burst.
+     * @param {number} time
+     */
+    recordRefusal(time: number): void;
+    /**
      * A call that left at its last moment would waste a node's work, and end in doubt.
      * @param {number} joinedAt
      * @param {number} left what remains of its timeout

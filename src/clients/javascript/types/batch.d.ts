@@ -3,11 +3,11 @@ export class Batch {
     /**
      * @param {import('./cluster.js').Cluster} cluster
      * @param {Call[]} calls only reads, only writes, a pipeline, or one page
-     * @param {{ onServed(): void, onOverloaded?(key: string): void, releaseConnection(): void }} listener
+     * @param {{ onServed(): void, onOverloaded?(): void, releaseConnection(): void }} listener
      */
     constructor(cluster: import("./cluster.js").Cluster, calls: Call[], listener: {
         onServed(): void;
-        onOverloaded?(key: string): void;
+        onOverloaded?(): void;
         releaseConnection(): void;
     });
     servedAt: number;

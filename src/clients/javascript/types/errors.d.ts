@@ -59,6 +59,12 @@ export function partialListError(prefix: string): RejectedError;
  * @param {Promise<unknown>} write
  */
 export function wasApplied(write: Promise<unknown>): Promise<boolean>;
+/**
+ * Returns whether a node lacked the processor time to start a call. Its other refusals as
+ * overloaded concern one key or a slow disk, and must not hold up the remaining calls.
+ * @param {unknown} error
+ */
+export function wasNotStarted(error: unknown): boolean;
 /** @typedef {Record<string, any>} Json */
 /** A failed call. A write may have been applied only if the error is an UnknownOutcomeError. */
 export class KvorumError extends Error {

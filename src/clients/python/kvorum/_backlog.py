@@ -37,10 +37,15 @@ class Backlog:
         if sent_at >= self._moved_at:
             self._moved_at = -math.inf
 
+    def record_refusal(self, time: float) -> None:
+        """A node could not start a request in time. Those that join now belong to no burst."""
+        self.record_move(time)
+        self._began_at = min(self._began_at, time - _BURST)
+
     def is_too_late(self, joined_at: float, left: float) -> bool:
         """A request that left at its last moment would waste a node's work, and end in doubt."""
         return self._moved_at > joined_at and left < 2 * self._lasting_latency
 
     def is_overload(self, joined_at: float, time: float) -> bool:
         """Whether a request is held up by an overload, and not by a burst or an outage."""
-        return joined_at - self._began_at >= _BURST and time - self._moved_at <= _STANDSTILL
+        return joined_at - _BURST >= self._began_at and time - self._moved_at <= _STANDSTILL

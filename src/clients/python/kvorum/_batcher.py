@@ -56,8 +56,6 @@ class Batcher:
         self._item_limit = _MIN_ITEMS_IN_FLIGHT
         # Whether the last batch has left requests behind. Lingering would then gain nothing.
         self._has_backlog = False
-        # The key of the request that a node last refused.
-        self._refused_key: str | None = None
         self._backlog = Backlog()
         self.moved_at = -math.inf
         transport.stop_listeners.add(self._fail_waiting)
@@ -234,15 +232,11 @@ class Batcher:
             self._item_limit = max(self._item_limit - len(call.requests), _MIN_ITEMS_IN_FLIGHT)
 
     def _follow_overload(self, call: Call) -> None:
-        """Each refusal halves the limit, and each success restores one item.
-
-        Refusals of one key show only that this key is hot.
-        """
+        """Each refusal halves the limit, and each success restores one item."""
         for request in call.requests:
             if request.met_overload:
-                if self._refused_key not in (None, request.key):
-                    self._item_limit = max(self._item_limit // 2, _MIN_ITEMS_IN_OVERLOAD)
-                self._refused_key = request.key
+                self._item_limit = max(self._item_limit // 2, _MIN_ITEMS_IN_OVERLOAD)
+                self._backlog.record_refusal(now())
             elif self._is_halved() and request.was_served():
                 self._item_limit += 1
 

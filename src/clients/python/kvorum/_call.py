@@ -12,7 +12,7 @@ import math
 
 from ._attempt import LARGE_BYTES, Attempt
 from ._endpoints import Endpoint, healthiest
-from ._errors import KvorumError, UnknownOutcomeError
+from ._errors import KvorumError, UnknownOutcomeError, was_not_started
 from ._request import Request, deadlines_of
 from ._time import backoff, now
 from ._transport import OVERDUE, Transport
@@ -252,7 +252,7 @@ class Call:
             self._unknown_outcomes += 1
             if self._unknown_outcomes == _MAX_UNKNOWN_OUTCOMES:
                 return None
-        if "overloaded" in codes:
+        if any(map(was_not_started, attempt.errors)):
             # An overloaded node takes long even to refuse.
             self._drop_late_requests(needed=math.inf)
         if codes & _OVERLOAD_CODES:

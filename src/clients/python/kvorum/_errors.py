@@ -161,6 +161,14 @@ def is_overload(result: object) -> bool:
     return isinstance(result, UnavailableError) and result.code == "overloaded"
 
 
+def was_not_started(error: KvorumError) -> bool:
+    """Whether a node lacked the processor time to start a request.
+
+    Its other refusals as overloaded concern one key or a slow disk, and must not hold up the rest.
+    """
+    return "queuedMs" in error.problem
+
+
 def was_shed(error: KvorumError) -> bool:
     """Whether that was this client, so that the request was never sent."""
     return is_overload(error) and not error.status

@@ -13,6 +13,7 @@ from kvorum._backlog import Backlog
 from kvorum._time import now
 
 CASES = json.loads((Path(__file__).parents[2] / "backlog-cases.json").read_text())["cases"]
+NOT_STARTED = problem(503, "overloaded", queuedMs=200)
 
 
 class Clock:
@@ -45,6 +46,8 @@ def test_a_waiting_request_is_judged_as_in_the_table(case: Json) -> None:
             backlog.record_empty(case["sentAt"] / 1000)
         else:
             backlog.record_move(time)
+    if case.get("refused"):
+        backlog.record_refusal(time)
     joined_at = case["joinedAt"] / 1000
     assert backlog.is_too_late(joined_at, case["left"] / 1000) == case["tooLate"]
     assert backlog.is_overload(joined_at, time + case.get("pause", 0) / 1000) == case["overload"]
@@ -94,19 +97,18 @@ def test_once_gives_up_in_a_lasting_backlog(mock: Mock, clock: Clock) -> None:
     assert "new" not in [item["key"] for item in node.items]
 
 
-@pytest.mark.parametrize(("keys", "size"), [("ab", 32), ("aa", 64)])
-def test_refusals_halve_the_batches_unless_one_key_is_hot(
-    mock: Mock, clock: Clock, keys: str, size: int
+@pytest.mark.parametrize(("refusal", "size"), [(NOT_STARTED, 32), (problem(503, "overloaded"), 64)])
+def test_a_refusal_halves_the_batches_only_if_the_node_lacks_processor_time(
+    mock: Mock, clock: Clock, refusal: Json, size: int
 ) -> None:
     async def burst() -> None:
         async with AsyncKvorum(node.url, connections=2, timeout=2.1) as kv:
-            for key in keys:
-                with pytest.raises(UnavailableError):
-                    await kv.get(key)
+            with pytest.raises(UnavailableError):
+                await kv.get("a")
             node.script = ["ok"]
             await asyncio.gather(*[kv.get(f"k{number}") for number in range(70)])
 
-    node = mock(lambda: clock.take(2) and problem(503, "overloaded"))
+    node = mock(lambda: clock.take(2) and refusal)
     asyncio.run(burst())
     assert size <= max(len(items) for _, items in node.batches) <= size + 4
 
@@ -116,17 +118,16 @@ def test_in_a_known_overload_a_queued_request_needs_half_of_its_timeout(
 ) -> None:
     async def burst() -> None:
         async with AsyncKvorum(node.url, connections=1, timeout=30) as kv:
-            for key in "ab":
-                with pytest.raises(UnavailableError):
-                    await kv.get(key)
+            with pytest.raises(UnavailableError):
+                await kv.get("a")
             node.script = [lambda: clock.take(1)]
             puts = [kv.put(f"k{number}", 1) for number in range(40)]
             await asyncio.gather(*puts, return_exceptions=True)
 
-    node = mock(lambda: clock.take(29) and problem(503, "overloaded"))
+    node = mock(lambda: clock.take(29) and NOT_STARTED)
     asyncio.run(burst())
     # The first put can end before the others begin.
-    assert len({item["key"] for item in node.items} - {"a", "b"}) in (16, 17)
+    assert len({item["key"] for item in node.items} - {"a"}) in (16, 17)
 
 
 @pytest.mark.parametrize(("took", "attempts"), [(3, 1), (4, 0)])
@@ -137,7 +138,7 @@ def test_a_retry_after_overloaded_needs_a_quarter_of_the_timeout(
         async with AsyncKvorum([slow.url, other.url], timeout=5) as kv:
             await asyncio.gather(kv.put("k", 1), return_exceptions=True)
 
-    slow = mock(lambda: clock.take(took) and problem(503, "overloaded"))
+    slow = mock(lambda: clock.take(took) and NOT_STARTED)
     other = mock("ok")
     asyncio.run(put())
     assert len(other.items) == attempts

@@ -28,6 +28,11 @@ public final class RetryBudget {
         deposit(1);
     }
 
+    /** Takes back what a call has earned that an overload kept from being sent. Retries would otherwise grow with the overload. */
+    public void shed() {
+        tokens.updateAndGet(left -> Math.max(0, left - 1));
+    }
+
     /** Pays for one retry, if the budget allows it. */
     public boolean tryRetry() {
         return tokens.getAndUpdate(left -> left >= RETRY_COST ? left - RETRY_COST : left) >= RETRY_COST;

@@ -47,6 +47,12 @@ final class Backlog {
         }
     }
 
+    /** Records that a node could not start a call in time. The calls that join from now on belong to no burst. */
+    void recordRefusal(long now) {
+        recordMove(now);
+        beganAt = Math.min(beganAt, (double) (now - BURST_MILLIS));
+    }
+
     /** A call that left at its last moment would waste a node's work, and end in doubt. */
     boolean isTooLate(long joinedAt, long left) {
         return movedAt > joinedAt && left < 2 * lastingLatency;

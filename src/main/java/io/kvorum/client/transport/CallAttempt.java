@@ -162,7 +162,7 @@ final class CallAttempt implements Outbox.Call, Limiter.Call {
     @Override
     public void tooLate() {
         if (!leaveForEndpointWithRoom()) {
-            logBacklog();
+            giveUpInBacklog();
             pending.failWithSummary("The request was not sent");
         }
     }
@@ -185,8 +185,12 @@ final class CallAttempt implements Outbox.Call, Limiter.Call {
         return hasRoom;
     }
 
-    void logBacklog() {
-        pending.log().waitedTooLong(endpoint, ticket.isInOverload());
+    void giveUpInBacklog() {
+        boolean isShed = ticket.isInOverload();
+        pending.log().waitedTooLong(endpoint, isShed);
+        if (isShed) {
+            transport.budget().shed();
+        }
     }
 
     @Override
@@ -315,7 +319,7 @@ final class CallAttempt implements Outbox.Call, Limiter.Call {
         plannedAbort.cancel();
         if (open && ticket != null && answer.status() < 500) {
             ticket.served();
-        } else if (open && ticket != null && isOverloaded(answer)) {
+        } else if (open && ticket != null && wasNotStarted(answer)) {
             ticket.overloaded();
         }
         if (close()) {
@@ -323,8 +327,9 @@ final class CallAttempt implements Outbox.Call, Limiter.Call {
         }
     }
 
-    private static boolean isOverloaded(HttpCall.Answer answer) {
-        return FailureCode.OVERLOADED.code().equals(answer.problem().getValue("code"));
+    /** Other refusals as overloaded concern one key or a slow disk, and must not hold up the remaining calls. */
+    private static boolean wasNotStarted(HttpCall.Answer answer) {
+        return answer.problem().containsKey("queuedMs");
     }
 
     @Override

@@ -19,9 +19,6 @@ final class CallLimit {
     private final int max;
     private int limit;
 
-    /** The key of the call that a node last refused; null before that. */
-    private String refusedKey;
-
     /** The latencies of plain calls, and of those that need a Paxos round. */
     private final Baseline plain = new Baseline();
 
@@ -49,12 +46,14 @@ final class CallLimit {
         return max;
     }
 
-    /** Halves the limit. Refusals of one key show only that this key is hot. */
-    void recordOverloaded(String key, int inFlight) {
-        if (refusedKey != null && !refusedKey.equals(key)) {
-            limit = Math.max(MIN_IN_OVERLOAD, Math.min(limit, Math.max(min, inFlight)) / 2);
-        }
-        refusedKey = key;
+    /** Whether a node's overload has lowered the limit below its usual minimum. */
+    boolean isHalved() {
+        return limit < min;
+    }
+
+    /** Halves the limit, because the node could not start a call in time. */
+    void recordOverloaded(int inFlight) {
+        limit = Math.max(MIN_IN_OVERLOAD, Math.min(limit, Math.max(min, inFlight)) / 2);
     }
 
     /**
@@ -73,7 +72,7 @@ final class CallLimit {
         // By Little's law, this many calls would take the target. A limit that went past it would swing, and mislead
         // the backlog.
         long fitting = (inFlightBefore + 1) * targetMillis / Math.max(1, tookMillis);
-        if (limit < min) {
+        if (isHalved()) {
             limit++;
         } else if (!isLightLoad && tookMillis >= targetMillis && limit > Math.max(min, fitting)) {
             limit = Math.max(min, Math.min(limit, inFlight) - 1);

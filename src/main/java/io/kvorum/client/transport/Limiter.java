@@ -57,12 +57,15 @@ final class Limiter {
         return held.isEmpty() && inFlight < limit.get();
     }
 
-    /** At the highest limit no call queues at the node, so a burst may use all of its time. */
+    /** At the highest limit no call queues at the node, so a burst may use all of its time. In a known overload it needs half. */
     private boolean isTooLate(Call call) {
         long now = nowMillis();
         long joinedAt = now - call.elapsedMillis();
-        return backlog.isTooLate(joinedAt, call.remainingMillis())
-                && (limit.get() < limit.max() || backlog.isOverload(joinedAt, now));
+        boolean isOverload = backlog.isOverload(joinedAt, now);
+        if ((isOverload || limit.isHalved()) && call.remainingMillis() < call.elapsedMillis()) {
+            return true;
+        }
+        return backlog.isTooLate(joinedAt, call.remainingMillis()) && (limit.get() < limit.max() || isOverload);
     }
 
     private long nowMillis() {
@@ -148,7 +151,8 @@ final class Limiter {
         }
 
         void overloaded() {
-            limit.recordOverloaded(call.request().key(), inFlight);
+            limit.recordOverloaded(inFlight);
+            backlog.recordRefusal(nowMillis());
         }
 
         void leave() {

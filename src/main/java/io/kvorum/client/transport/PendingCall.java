@@ -125,7 +125,7 @@ final class PendingCall<T> {
         }
         for (CallAttempt attempt : attempts) {
             if (attempt.isInBacklog()) {
-                attempt.logBacklog();
+                attempt.giveUpInBacklog();
             } else if (attempt.open) {
                 log().add(attempt.endpoint, "No response from " + attempt.endpoint + limit);
                 attempt.ranOutOfTime();

@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 public final class StartQueue {
     static final long LONG_TURN_MILLIS = 40;
 
-    /** No request is refused before it has waited this long. In an overload, none waits longer. */
+    /** No request is refused before it has waited this long. In an overload, only finishing ones wait longer. */
     static final long SHORT_WAIT_MILLIS = 200;
 
     /** An overload begins with the refusal of a request that has waited this long. */
@@ -175,23 +175,19 @@ public final class StartQueue {
         isTurnTimed = false;
         if (!isEmpty()) {
             timeTurn();
-            serve(finishing);
-            serve(beginning);
+            while (isOverloaded() && !beginning.isEmpty() && first(beginning).waitedMillis() > SHORT_WAIT_MILLIS) {
+                refuse(first(beginning));
+            }
+            while (!isEmpty() && hasRoom()) {
+                Waiter next = first(finishing.isEmpty() ? beginning : finishing);
+                remove(next);
+                next.turn.complete();
+            }
         }
     }
 
-    private void serve(Set<Waiter> waiters) {
-        while (!waiters.isEmpty()) {
-            Waiter first = waiters.iterator().next();
-            if (isOverloaded() && first.waitedMillis() > SHORT_WAIT_MILLIS) {
-                refuse(first);
-            } else if (hasRoom()) {
-                remove(first);
-                first.turn.complete();
-            } else {
-                return;
-            }
-        }
+    private static Waiter first(Set<Waiter> waiters) {
+        return waiters.iterator().next();
     }
 
     private void remove(Waiter waiter) {
@@ -212,6 +208,8 @@ public final class StartQueue {
             overloadEndsNanos = clock.nanoTime() + MILLISECONDS.toNanos(CALM_MILLIS);
         }
         late.turn.fail(new KvorumException(
-                FailureCode.OVERLOADED, "The node has more requests than it can start in time; try again later"));
+                FailureCode.OVERLOADED,
+                "The node has more requests than it can start in time; try again later",
+                Map.of("queuedMs", late.waitedMillis())));
     }
 }

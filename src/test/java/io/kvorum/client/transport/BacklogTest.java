@@ -36,6 +36,9 @@ class BacklogTest {
                 backlog.recordMove(now);
             }
         }
+        if (example.getBoolean("refused", false)) {
+            backlog.recordRefusal(now);
+        }
         long joinedAt = example.getLong("joinedAt");
 
         assertThat(backlog.isTooLate(joinedAt, example.getLong("left"))).isEqualTo(example.getBoolean("tooLate"));

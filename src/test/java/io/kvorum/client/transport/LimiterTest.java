@@ -139,6 +139,17 @@ class LimiterTest {
     }
 
     @Test
+    void in_an_overload_a_call_is_sent_only_with_half_of_its_timeout_left() {
+        capacity = 400;
+        offer(1600, 10);
+
+        List<Call> calls = offer(1600, 2);
+
+        assertThat(count(calls, Outcome.SERVED)).isPositive();
+        assertThat(calls).allMatch(call -> call.heldMillis <= TIMEOUT_MILLIS / 2);
+    }
+
+    @Test
     void all_calls_succeed_again_two_seconds_after_an_overload() {
         capacity = 400;
         offer(1600, 10);

@@ -31,6 +31,7 @@ class StartQueueTest {
     private static final int MIN_STARTS = 16;
     private static final long TIMEOUT_MILLIS = 2_000;
     private static final long LONG_MILLIS = StartQueue.LONG_TURN_MILLIS + 10;
+    private static final RequestOptions IF_MATCH = RequestOptions.NONE.with(RequestFields.IF_MATCH, ETags.ANY);
 
     private final ManualClock clock = new ManualClock();
     private final Queue<Runnable> nextTurn = new ArrayDeque<>();
@@ -112,7 +113,12 @@ class StartQueueTest {
 
         List<Future<Void>> during = reads(200, TIMEOUT_MILLIS);
         endTurnsFor(StartQueue.SHORT_WAIT_MILLIS + LONG_MILLIS);
-        assertThat(during.get(199).failed()).isTrue();
+        assertThat(((KvorumException) during.get(199).cause()).facts()).containsEntry("queuedMs", 250L);
+
+        reads(MIN_STARTS, TIMEOUT_MILLIS);
+        Future<Void> renewal = start(new Write(put("a", IF_MATCH)));
+        endTurnAfter(1_000);
+        assertThat(renewal.failed()).isFalse();
 
         endTurnsFor(StartQueue.CALM_MILLIS);
         List<Future<Void>> after = reads(200, TIMEOUT_MILLIS);
@@ -146,10 +152,9 @@ class StartQueueTest {
         haveLongTurn();
         reads(MIN_STARTS, TIMEOUT_MILLIS);
         started.clear();
-        RequestOptions ifMatch = RequestOptions.NONE.with(RequestFields.IF_MATCH, ETags.ANY);
         Write plain = new Write(put("a", RequestOptions.NONE));
-        Write behindPlain = new Write(put("a", ifMatch));
-        Write renewal = new Write(put("b", ifMatch));
+        Write behindPlain = new Write(put("a", IF_MATCH));
+        Write renewal = new Write(put("b", IF_MATCH));
         Write forwarded = new Write(put("c", RequestOptions.NONE).asForwarded());
         List.of(plain, behindPlain, renewal, forwarded).forEach(this::start);
         endTurnAfter(1);
