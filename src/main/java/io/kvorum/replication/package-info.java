@@ -3,7 +3,7 @@
  * Start at {@code Coordinator}.
  *
  * <p>The subpackages {@code transfer}, {@code members}, {@code paxos}, {@code moves}, {@code repair},
- * {@code quarantine} and {@code purge} each have a {@code Subsystem}, and say which of the others they may use. Their
+ * {@code quarantine}, {@code exclusion} and {@code purge} each have a {@code Subsystem}, and say which of the others they may use. Their
  * background work gets a {@code BackgroundContext}, and stops when its {@code Scope} closes. Work that can be abandoned
  * earlier runs in a child scope.
  *

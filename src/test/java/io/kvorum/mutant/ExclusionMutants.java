@@ -6,9 +6,10 @@ import java.util.List;
 final class ExclusionMutants {
 
     private static final String NUMBERS = "cluster/Exclusions.java";
-    private static final String OPEN = "replication/members/OpenExclusion.java";
+    private static final String OPEN = "replication/exclusion/OpenExclusion.java";
     private static final String INCARNATIONS = "replication/members/IncarnationMonitor.java";
-    private static final String MONITOR = "replication/quarantine/ExclusionMonitor.java";
+    private static final String MONITOR = "replication/exclusion/ExclusionMonitor.java";
+    private static final String CHECK = "replication/exclusion/ExclusionCheck.java";
     private static final String QUARANTINE = "replication/quarantine/Quarantine.java";
     private static final String SCHEDULES = "sim.expiry.ExclusionSchedulesTest#";
     private static final String HOLDER = "holder_agrees_only_under_its_own_open_and_compared_number";
@@ -77,34 +78,31 @@ final class ExclusionMutants {
                     .in(OPEN, "&& Objects.equals(silentSinceNanos, silences.sinceNanos(exclusion.node()))", "")
                     .caughtByTest(SCHEDULES + HOLDER, RARE),
             Mutant.of("no-check", "An excluded node passes without checking its values.")
-                    .in(
-                            QUARANTINE,
-                            "exclusion == null ? unexpired(state) : state.values()",
-                            "exclusion == null ? unexpired(state) : List.of()")
+                    .in(QUARANTINE, "? state.values() : unexpired(state)", "? List.of() : unexpired(state)")
                     .caughtByTest(SCHEDULES + RETURN, RARE),
             Mutant.of("trusts-any-witness", "An excluded node trusts a single witness that has not compared.")
                     .in(
-                            "replication/quarantine/ExclusionEvidence.java",
+                            "replication/exclusion/ExclusionEvidence.java",
                             "&& entryAt(node).compared()",
                             "&& entryAt(node).number()")
-                    .caughtByTest("replication.quarantine.ExclusionEvidenceTest", RARE),
+                    .caughtByTest("replication.exclusion.ExclusionEvidenceTest", RARE),
             Mutant.of("precaution-costs-the-witness", "An excluded node gives up its shortcuts if vouchers are late.")
                     .in(INCARNATIONS, "trust instanceof FileTrust.CheckingAfterExclusion", "false")
                     .caughtByTest(SCHEDULES + EMPTIED, RARE),
             Mutant.of("doubts-before-its-vouchers", "An excluded node keeps values in doubt while it awaits vouchers.")
-                    .in(QUARANTINE, "values.containsKey(Verdict.KEEP_IN_DOUBT) && awaitsShortcuts", "false")
+                    .in(QUARANTINE, "values.containsKey(Verdict.KEEP_IN_DOUBT) && shortcuts.awaitVouchers()", "false")
                     .caughtByTest(SCHEDULES + EMPTIED, RARE),
             Mutant.of("inherits-no-floor", "An excluded node does not inherit the promise floor.")
-                    .in(QUARANTINE, "host.storage().inherit(status.horizon())", "Future.succeededFuture()")
+                    .in(CHECK, "host.storage().inherit(status.horizon())", "Future.succeededFuture()")
                     .caughtByTest(SCHEDULES + FLOOR, RARE),
             Mutant.of("inherits-no-incarnation", "A node that was excluded vouches for files from before a purge.")
-                    .in(QUARANTINE, "inheritIncarnations(others);", "")
+                    .in(CHECK, "inheritIncarnations(others);", "")
                     .caughtByTest(SCHEDULES + "returned_node_does_not_vouch_for_files_from_before_a_purge", RARE),
             Mutant.of("keeps-its-hints-and-requests", "A running node checks its files without restarting.")
                     .in(INCARNATIONS, "if (!hasServed) {", "if (true) {")
                     .caughtByTest(SCHEDULES + RETURN, RARE),
             Mutant.of("passes-a-later-number", "A node passes a later number than its check began with.")
-                    .in(QUARANTINE, "long number = exclusion.number();", "long number = exclusion.number() + 1;")
+                    .in(CHECK, "pass(exclusion.number())", "pass(exclusion.number() + 1)")
                     .caughtByTest(SCHEDULES + RETURN, RARE),
             Mutant.of("trusts-old-receipts", "A round trusts the receipts of a record below the promise floor.")
                     .in("version/Receipts.java", "mayBeStale ? null", "false ? null")

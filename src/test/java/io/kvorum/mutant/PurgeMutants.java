@@ -395,7 +395,10 @@ final class PurgeMutants {
             Mutant.of(
                             "old-files-vouch-for-each-other",
                             "Equal digests count although the other replica is on old files too.")
-                    .in(SEARCH, "status.state() == State.COMPLETE", "status.state() != State.UNVERIFIED")
+                    .in(
+                            "replication/quarantine/PurgeStatus.java",
+                            "state == State.COMPLETE",
+                            "state != State.UNVERIFIED")
                     .caughtByTest(
                             LARGE_FILES + "matching_digests_from_another_outdated_node_do_not_end_the_check",
                             "two disks must go back while the third replica is silent"),

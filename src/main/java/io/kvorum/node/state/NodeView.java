@@ -2,7 +2,6 @@ package io.kvorum.node.state;
 
 import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
-import io.kvorum.cluster.MemberSilences;
 import io.kvorum.cluster.NodeHealth;
 import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.status.FuturePromises;
@@ -11,6 +10,7 @@ import io.kvorum.cluster.status.OldFilesStatus;
 import io.kvorum.http.exchange.PublishedState;
 import io.kvorum.http.health.ServingCheck;
 import io.kvorum.replication.Layout;
+import io.kvorum.replication.exclusion.MemberSilences;
 import io.kvorum.replication.members.IncarnationMonitor;
 import io.kvorum.replication.paxos.voters.VoterMonitor;
 import io.kvorum.replication.transfer.ReadGate;

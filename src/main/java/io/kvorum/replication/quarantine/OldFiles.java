@@ -11,7 +11,6 @@ import io.kvorum.replication.Subsystem;
 import io.kvorum.replication.digest.Differences;
 import io.kvorum.replication.members.FormerReplicas;
 import io.kvorum.replication.members.Members;
-import io.kvorum.replication.members.OpenExclusion;
 import io.kvorum.replication.transfer.RangeTransfer;
 import io.kvorum.replication.trust.Duty;
 import io.kvorum.replication.walk.RecordWalk;
@@ -20,8 +19,8 @@ import io.kvorum.storage.metadata.PurgeHorizon;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** The entry to this package: lets members recognize this node's old files, and checks such files for purged values. */
 public final class OldFiles implements Subsystem {
@@ -32,7 +31,6 @@ public final class OldFiles implements Subsystem {
     private final PurgeConditions conditions;
     private final IncarnationAdvance advance;
     private final Quarantine quarantine;
-    private final ExclusionMonitor exclusions;
 
     /** The calls to other members that the check needs. */
     public interface Nodes {
@@ -73,10 +71,19 @@ public final class OldFiles implements Subsystem {
         Future<Void> setAside(List<Record> records);
     }
 
+    /** This node's part in the exclusion of another member, as its {@link PurgeStatus} reports it. */
+    public interface Excluding {
+        /** The member that this node is ready to exclude; null if there is none. */
+        String silent();
+
+        /** Whether the latest exclusion of that member is open. */
+        boolean isOpen();
+    }
+
     /**
      * The other parts of the node that this package uses.
      *
-     * @param missed told of each member that may lack records for which no hint exists
+     * @param variant supplies the variant for each attempt at the check
      */
     public record Host(
             Members members,
@@ -85,8 +92,8 @@ public final class OldFiles implements Subsystem {
             Storage storage,
             Nodes peers,
             Differences.Ports digests,
-            OpenExclusion exclusion,
-            Consumer<String> missed) {}
+            Excluding exclusion,
+            Supplier<CheckVariant> variant) {}
 
     public OldFiles(BackgroundContext context, Host host) {
         this.settings = context.settings();
@@ -96,7 +103,6 @@ public final class OldFiles implements Subsystem {
         conditions = new PurgeConditions(settings.self(), host, statuses);
         advance = new IncarnationAdvance(context, host, statuses);
         quarantine = new Quarantine(context, host, statuses, conditions);
-        exclusions = new ExclusionMonitor(context, host, statuses);
     }
 
     @Override
@@ -104,15 +110,6 @@ public final class OldFiles implements Subsystem {
         advance.start();
         statuses.start();
         quarantine.start();
-    }
-
-    @Override
-    public void tick() {
-        exclusions.tick();
-    }
-
-    public ExclusionMonitor exclusions() {
-        return exclusions;
     }
 
     /** Serves {@link Nodes#received}. Fails while this node's files may be old. */

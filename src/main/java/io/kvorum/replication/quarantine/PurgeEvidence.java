@@ -66,13 +66,9 @@ final class PurgeEvidence {
         this.witnessesNeeded = Math.min(spec.n() - Math.min(spec.w(), spec.majority()) + 1, otherReplicas);
     }
 
-    /** Lets one witness fewer decide, because each holds the writes that only the excluded node and one other acknowledged. */
-    void trustComparedWitnesses(QuorumSpec spec) {
-        witnessesNeeded = comparedWitnessesNeeded(spec);
-    }
-
-    static int comparedWitnessesNeeded(QuorumSpec spec) {
-        return Math.max(1, spec.n() - spec.majority());
+    /** Lets the witnesses decide that {@link CheckVariant.Shortcuts#witnesses} has named. All of them must be asked. */
+    void trustComparedWitnesses() {
+        witnessesNeeded = 1;
     }
 
     /** Adds the response of a witness, which holds the given record or none. */

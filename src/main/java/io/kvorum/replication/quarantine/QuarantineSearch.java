@@ -5,7 +5,6 @@ import io.kvorum.cluster.Member;
 import io.kvorum.replication.Scope;
 import io.kvorum.replication.digest.Differences;
 import io.kvorum.replication.digest.OccupiedRanges;
-import io.kvorum.replication.quarantine.PurgeStatus.State;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.RangeKeys;
 import io.kvorum.ring.Ring;
@@ -166,14 +165,8 @@ final class QuarantineSearch {
         return !remaining.get(node).isEmpty()
                 && failures.getOrDefault(node, 0) < MAX_FAILURES
                 && others.containsKey(node)
-                && servesItsKeys(others.get(node))
+                && others.get(node).servesItsKeys()
                 && incarnationOf(node).isPresent();
-    }
-
-    /** Whether a node would answer a fetch of any of its keys, in which case its copy of a value disproves a purge. */
-    static boolean servesItsKeys(PurgeStatus status) {
-        return status.state() == State.COMPLETE
-                || (status.state() == State.UNVERIFIED && status.awaited().isEmpty());
     }
 
     private Optional<Incarnation> incarnationOf(String node) {
@@ -191,7 +184,7 @@ final class QuarantineSearch {
     /** Yields the ranges that a step has found, provided that the replica still serves its keys and has not restarted. */
     private Future<KeyRanges> requireStillServing(ReplicaComparison running, KeyRanges found) {
         return statuses.of(running.replica())
-                .compose(status -> servesItsKeys(status) && hasKeptRunning(running)
+                .compose(status -> status.servesItsKeys() && hasKeptRunning(running)
                         ? Future.succeededFuture(found)
                         : Future.failedFuture("Node " + running.replica().id() + " may have compared old files"));
     }

@@ -1,12 +1,13 @@
-package io.kvorum.replication.members;
+package io.kvorum.replication.exclusion;
 
 import io.kvorum.cluster.Exclusion;
 import io.kvorum.cluster.Exclusions;
-import io.kvorum.cluster.MemberSilences;
 import io.kvorum.port.Clock;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.members.Members;
+import io.kvorum.replication.quarantine.OldFiles;
 import io.kvorum.version.ConflictPolicy;
 import java.util.List;
 import java.util.Objects;
@@ -17,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * memory, so a restart closes it, and so does any call that succeeds between the two nodes. Used on the coordinator's
  * loop.
  */
-public final class OpenExclusion {
+public final class OpenExclusion implements OldFiles.Excluding {
 
     private final String self;
     private final ReplicationSettings settings;
@@ -42,7 +43,7 @@ public final class OpenExclusion {
     }
 
     /** Notes that the failure detector considers the member down. */
-    public void noteDown(String node) {
+    void noteDown(String node) {
         silences.begin(node, clock.nanoTime());
     }
 
@@ -50,6 +51,7 @@ public final class OpenExclusion {
      * The member that this node is ready to exclude; null if there is none. After twice the transit time, no request
      * holds a vote of that member, and none of its calls is still being served.
      */
+    @Override
     public String silent() {
         if (!mayExclude()) {
             return null;
@@ -84,18 +86,23 @@ public final class OpenExclusion {
     }
 
     /** Opens an exclusion of the {@link #silent} member, whose number this node has only just taken. */
-    public void open(Exclusion exclusion) {
+    void open(Exclusion exclusion) {
         opened = exclusion;
         silentSinceNanos = silences.sinceNanos(exclusion.node());
         isCompared = false;
     }
 
-    public void close() {
+    void close() {
         opened = null;
     }
 
+    @Override
+    public boolean isOpen() {
+        return opened() != null;
+    }
+
     /** The open exclusion; null if there is none. */
-    public Exclusion opened() {
+    Exclusion opened() {
         if (opened != null && !isStillValid(opened)) {
             close();
         }
@@ -111,7 +118,7 @@ public final class OpenExclusion {
     }
 
     /** Notes that the disk records the comparison under the open exclusion. */
-    public void compared() {
+    void compared() {
         isCompared = true;
     }
 

@@ -1,9 +1,10 @@
-package io.kvorum.replication.quarantine;
+package io.kvorum.replication.exclusion;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cluster.CleanupReports;
 import io.kvorum.cluster.Exclusions;
+import io.kvorum.replication.quarantine.PurgeStatus;
 import io.kvorum.storage.metadata.PurgeHorizon;
 import java.util.Map;
 import java.util.Set;

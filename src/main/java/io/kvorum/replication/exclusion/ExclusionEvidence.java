@@ -1,6 +1,7 @@
-package io.kvorum.replication.quarantine;
+package io.kvorum.replication.exclusion;
 
 import io.kvorum.cluster.Exclusions;
+import io.kvorum.replication.quarantine.PurgeStatus;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Ring;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.kvorum.cluster;
+package io.kvorum.replication.exclusion;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,20 +1,27 @@
-package io.kvorum.replication.quarantine;
+package io.kvorum.replication.exclusion;
 
 import io.kvorum.cluster.Exclusion;
 import io.kvorum.cluster.Exclusions;
 import io.kvorum.cluster.Topology;
 import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.Scope;
+import io.kvorum.replication.Subsystem;
 import io.kvorum.replication.TopologyListener;
 import io.kvorum.replication.members.IncarnationMonitor;
-import io.kvorum.replication.members.OpenExclusion;
+import io.kvorum.replication.members.Members;
+import io.kvorum.replication.quarantine.CheckVariant;
+import io.kvorum.replication.quarantine.OldFiles;
+import io.kvorum.replication.quarantine.PurgeStatus;
+import io.kvorum.replication.quarantine.PurgeStatuses;
 import io.kvorum.replication.task.TaskKind;
+import io.kvorum.replication.transfer.RangeTransfer;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Ring;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * Excludes a member that all others have found silent, and prepares the purges without it.
@@ -23,11 +30,11 @@ import java.util.Objects;
  * opened the same exclusion, each fetches what its fellow replicas hold. It then has every acknowledged write, and can
  * later tell the returning member by itself which values were purged. Used on the coordinator's loop.
  */
-public final class ExclusionMonitor implements TopologyListener {
+public final class ExclusionMonitor implements Subsystem, TopologyListener {
 
     private final BackgroundContext context;
     private final String self;
-    private final OldFiles.Host host;
+    private final Host host;
     private final IncarnationMonitor incarnationMonitor;
     private final OpenExclusion exclusion;
     private final PurgeStatuses statuses;
@@ -42,13 +49,26 @@ public final class ExclusionMonitor implements TopologyListener {
     /** The keys that it is fetching. */
     private KeyRanges fetching = KeyRanges.NONE;
 
-    ExclusionMonitor(BackgroundContext context, OldFiles.Host host, PurgeStatuses statuses) {
+    /**
+     * The other parts of the node that this package uses.
+     *
+     * @param missed told of each member that may lack records for which no hint exists
+     */
+    public record Host(
+            Members members,
+            RangeTransfer transfer,
+            OldFiles.Storage storage,
+            PurgeStatuses statuses,
+            OpenExclusion exclusion,
+            Consumer<String> missed) {}
+
+    public ExclusionMonitor(BackgroundContext context, Host host) {
         this.context = context;
         this.self = context.settings().self();
         this.host = host;
         this.incarnationMonitor = host.members().incarnationMonitor();
         this.exclusion = host.exclusion();
-        this.statuses = statuses;
+        this.statuses = host.statuses();
         this.comparing = context.scope().child();
         incarnationMonitor.onExclusionsHeard(this::heard);
     }
@@ -64,7 +84,18 @@ public final class ExclusionMonitor implements TopologyListener {
                 && keys.stream().noneMatch(fetching::contains);
     }
 
-    void tick() {
+    /** The variant in which this node must check its files now. */
+    public CheckVariant checkVariant() {
+        Exclusions exclusions = incarnationMonitor.exclusions();
+        return exclusions.excludes(self) ? new ExclusionCheck(self, exclusions.of(self), host) : CheckVariant.OLD_FILES;
+    }
+
+    /** A restart has closed any exclusion, so there is nothing to resume. */
+    @Override
+    public void start(Topology inForce, Ring ring) {}
+
+    @Override
+    public void tick() {
         Topology topology = host.members().membership().topology();
         topology.memberIds().stream()
                 .filter(node -> !context.ports().replicas().isUp(node))
