@@ -221,8 +221,8 @@ def run(context: Any) -> None:
     classes = compile_client(options.jar, options.classes.with_name("client-classes"))
     rows: list[dict[str, Any]] = []
     for engine in options.engines:
-        highest = 0.0
-        for percent in (100, *options.percents):
+        highest = float(options.highest_rate or 0)
+        for percent in options.percents if highest else (100, *options.percents):
             seconds = min(options.seconds, RATE_SECONDS) if options.kill and not highest else options.seconds
             progress(f"{engine}: {seconds} s at {percent}% of the highest rate")
             result = measure(context, engine, classes, seconds, highest * percent / 100)

@@ -207,6 +207,7 @@ def parser():
     add("--growth-keys", type=positives, metavar="N,N", help="the sizes of the node in growth (default: 1000000,5000000)")
     add("--memory-mib", type=positive, metavar="N", help="the limit of a node in memory, disk, operations and engines (default: 1024), and endurance (default: 512)")
     add("--percents", type=percents, metavar="N,N", help="of endurance: the shares of the highest rate that it runs after that rate (default: 50)")
+    add("--highest-rate", type=positive, metavar="N", help="of endurance: takes N new keys a second as the highest rate, instead of measuring it")
     add("--kill", action="store_true", help="of endurance: kills node3 before each run below the highest rate, and lets it return under load")
     add("--engines", type=lambda text: names(text, engines.ENGINES), metavar="A,B", help="of endurance (default: disk,memory) and features (default: memory)")
     add("--data-mib", type=positive, metavar="N", help="of the values in disk (default: 10240) and operations (default: 1024)")
@@ -258,6 +259,7 @@ DEFAULTS = {
     "growth_keys": [1_000_000, 5_000_000],
     "memory_mib": 1024,
     "percents": [50],
+    "highest_rate": None,
     "engines": list(engines.ENGINES),
     "data_mib": 10_240,
     "baseline": None,

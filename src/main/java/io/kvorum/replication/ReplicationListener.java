@@ -76,6 +76,9 @@ public interface ReplicationListener {
      */
     default void checkingOldFiles(Set<String> awaited) {}
 
+    /** The check of old files cannot go on because of a failure at this node, such as a full storage. It keeps trying. */
+    default void checkHeldUp(Throwable cause) {}
+
     /** The check of old files waits for the operator, because these replicas lack what a former member held. */
     default void cannotCheckOldFiles(Set<String> replicas) {}
 
@@ -92,6 +95,12 @@ public interface ReplicationListener {
 
     /** This node has compared its records with its fellow replicas, and now purges without the excluded member. */
     default void purgingWithout(String node) {}
+
+    /** This node has no room for the records that it must fetch before it can purge without the excluded member. */
+    default void comparisonHeldUp(String node, Throwable refusal) {}
+
+    /** An excluded member has no room to finish its check. */
+    default void excludedNodeIsFull(String node) {}
 
     /** This node was excluded, and begins to check its files. The check reports like one of old files. */
     default void checkingAfterExclusion() {}

@@ -16,6 +16,9 @@ final class ExclusionMutants {
     private static final String FLOOR = "returning_node_inherits_the_floor";
     private static final String RETURN = "excluded_node_serves_beside_one_other_and_brings_nothing_back";
     private static final String EMPTIED = "one_witness_decides_beside_an_emptied_replica";
+    private static final String WAITS = "sim.expiry.ExclusionWaitSchedulesTest#";
+    private static final String JOIN = WAITS + "node_returns_after_a_join_while_another_member_is_down";
+    private static final String STALL = WAITS + "node_without_room_for_its_check_is_excluded_again_and_returns_later";
     private static final String RARE = "a member must stay away for long";
 
     static final List<Mutant> ALL = List.of(
@@ -75,7 +78,7 @@ final class ExclusionMutants {
                     .caughtByTest(SCHEDULES + FLOOR, RARE),
             Mutant.of("purges-during-the-check", "An exclusion stays open when its member returns.")
                     .in(OPEN, "&& exclusion.node().equals(silent())", "")
-                    .in(OPEN, "&& Objects.equals(silentSinceNanos, silences.sinceNanos(exclusion.node()))", "")
+                    .in(OPEN, "&& Objects.equals(silentSinceNanos, sinceNanos(exclusion.node()))", "")
                     .caughtByTest(SCHEDULES + HOLDER, RARE),
             Mutant.of("no-check", "An excluded node passes without checking its values.")
                     .in(QUARANTINE, "? state.values() : unexpired(state)", "? List.of() : unexpired(state)")
@@ -112,7 +115,22 @@ final class ExclusionMutants {
                             INCARNATIONS,
                             "before.learning(stated, self)",
                             "readGate.isClosed() ? before : before.learning(stated, self)")
-                    .caughtByTest(SCHEDULES + "emptied_node_takes_no_record_from_an_excluded_one", RARE));
+                    .caughtByTest(SCHEDULES + "emptied_node_takes_no_record_from_an_excluded_one", RARE),
+            Mutant.of("no-witness-after-a-join", "After a change of members, an excluded node waits for every replica.")
+                    .in(CHECK, "compared.size() < needed", "!areFilesLatest || compared.size() < needed")
+                    .caughtByTest(JOIN, RARE),
+            Mutant.of("one-witness-for-a-former-key", "One witness decides about a key that nobody has compared.")
+                    .in(CHECK, "(isOwn ? 0 : 1)", "0")
+                    .caughtByTest(WAITS + "former_replica_sets_nothing_aside_on_the_word_of_one_replica", RARE),
+            Mutant.of("forgets-after-the-member-list", "A crash lets a comparison outlive a change of members.")
+                    .in(INCARNATIONS, "|| hasSameRing(next)", "|| true")
+                    .caughtByTest(WAITS + "member_list_waits_until_the_disk_has_forgotten_the_comparison", RARE),
+            Mutant.of("skips-refused-values", "A full member counts as compared without the values that it refused.")
+                    .in(MONITOR, "record.versioned().hasValue()", "false")
+                    .caughtByTest(WAITS + "survivor_without_room_for_live_values_is_no_witness_and_says_why", RARE),
+            Mutant.of("full-node-stops-purges", "An excluded node without room for its check is never excluded again.")
+                    .in(MONITOR, "exclusion.noteStalled(node);", "")
+                    .caughtByTest(STALL, RARE));
 
     private ExclusionMutants() {}
 }

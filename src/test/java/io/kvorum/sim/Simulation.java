@@ -466,6 +466,9 @@ final class Simulation {
         startCluster(registerWorkload == null ? tuning : tuning.withAmpleMemory());
         runWorkload();
         heal();
+        if (absence != null) {
+            awaitEndOfExclusions();
+        }
         checkRegisters(true);
         // Even seeds converge by read repair, odd ones by anti-entropy. Runs with TTLs always need reads: a replica
         // that purged a key before it was rewritten has seen less of its history, which anti-entropy detects only once
@@ -481,6 +484,17 @@ final class Simulation {
         awaitPurge();
         checkConvergence();
         return report();
+    }
+
+    /** Requires that every member has passed its check, and that all others know so. */
+    private void awaitEndOfExclusions() {
+        BooleanSupplier haveEnded =
+                () -> members().stream().allMatch(node -> node.process().topology().memberIds().stream()
+                        .noneMatch(node.exclusions()::excludes));
+        if (!cluster.time().runUntil(haveEnded, FaultInjector.RECOVERY_TIMEOUT_NANOS)) {
+            throw afterCheckingHistory(
+                    new Violation(Promise.SERVES_AGAIN, "A member stays excluded: " + describeNodes()));
+        }
     }
 
     private void checkRegisters(boolean awaitsPurge) {

@@ -226,6 +226,29 @@ public final class ReplicationMeters implements ReplicationListener {
     }
 
     @Override
+    public void checkHeldUp(Throwable cause) {
+        LOG.warn(
+                "This node cannot finish checking for keys that were deleted while it was offline, and keeps trying. {}",
+                cause.getMessage());
+    }
+
+    @Override
+    public void comparisonHeldUp(String node, Throwable refusal) {
+        LOG.warn(
+                "Nothing is purged without {} until this node has room for the values that only its fellow replicas hold. {}",
+                node,
+                refusal.getMessage());
+    }
+
+    @Override
+    public void excludedNodeIsFull(String node) {
+        LOG.warn(
+                "Node {} is too full to check its data, and serves nothing until it has more disk space or memory. Purges"
+                        + " pause until it has been excluded again",
+                node);
+    }
+
+    @Override
     public void exclusionChanged(String node, boolean isExcluded) {
         if (isExcluded) {
             LOG.warn(

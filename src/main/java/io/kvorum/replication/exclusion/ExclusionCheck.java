@@ -52,11 +52,15 @@ final class ExclusionCheck implements CheckVariant {
                 return Future.succeededFuture(false);
             }
             inheritIncarnations(others);
-            return Future.all(others.values().stream()
-                            .map(status -> host.storage().inherit(status.horizon()))
-                            .toList())
-                    .map(true);
+            return host.room().write(() -> inheritHorizons(others)).map(true);
         });
+    }
+
+    private Future<Void> inheritHorizons(Map<String, PurgeStatus> others) {
+        return Future.all(others.values().stream()
+                        .map(status -> host.storage().inherit(status.horizon()))
+                        .toList())
+                .mapEmpty();
     }
 
     /** This node would otherwise vouch for a member's files from before the purges that it has missed. */
@@ -74,12 +78,12 @@ final class ExclusionCheck implements CheckVariant {
     @Override
     public Shortcuts shortcuts(Layout layout, Map<String, PurgeStatus> others) {
         FileTrust trust = incarnationMonitor.trust();
-        if (trust.isCheckingInFull() || host.transfer().isRebuilding()) {
+        if (host.transfer().isRebuilding()) {
             return Shortcuts.NONE;
         }
         return trust.awaitsMembers()
                 ? new Unvouched()
-                : new Vouched(new ExclusionEvidence(self, exclusion, others), layout);
+                : new Vouched(new ExclusionEvidence(self, exclusion, others), layout, !trust.isCheckingInFull());
     }
 
     private record Unvouched() implements Shortcuts {
@@ -89,32 +93,30 @@ final class ExclusionCheck implements CheckVariant {
         }
     }
 
-    private record Vouched(ExclusionEvidence evidence, Layout layout) implements Shortcuts {
-        /** One witness fewer is enough, because each holds the writes that only this node and one other acknowledged. */
+    private record Vouched(ExclusionEvidence evidence, Layout layout, boolean areFilesLatest) implements Shortcuts {
+        /**
+         * For this node's own keys one witness fewer is enough, because each holds the writes that only this node and one other
+         * acknowledged. Nobody has compared the keys that a change of members took from this node.
+         */
         @Override
         public List<String> witnesses(String key, List<String> replicas) {
-            if (!layout.ring().replicas(key).contains(evidence.self())) {
-                return List.of();
-            }
+            boolean isOwn = layout.ring().replicas(key).contains(evidence.self());
+            int needed = layout.spec().n() - layout.spec().majority() + (isOwn ? 0 : 1);
             List<String> compared =
                     replicas.stream().filter(evidence::isWitness).toList();
-            return compared.size() < layout.spec().n() - layout.spec().majority() ? List.of() : compared;
+            return compared.size() < needed ? List.of() : compared;
         }
 
         @Override
         public boolean ruleOutPurges(List<String> replicas) {
-            return replicas.stream().anyMatch(evidence::rulesOutPurges);
-        }
-
-        @Override
-        public boolean areFilesLatest() {
-            return true;
+            return areFilesLatest && replicas.stream().anyMatch(evidence::rulesOutPurges);
         }
     }
 
     @Override
     public Future<Void> conclude(Scope attempt) {
-        return attempt.guard(fetchMissed(attempt)).compose(fetched -> incarnationMonitor.pass(exclusion.number()));
+        return attempt.guard(fetchMissed(attempt))
+                .compose(fetched -> host.room().write(() -> incarnationMonitor.pass(exclusion.number())));
     }
 
     /**
@@ -134,11 +136,17 @@ final class ExclusionCheck implements CheckVariant {
                             .filter(node -> others.get(node).servesItsKeys())
                             .toList();
                     host.transfer()
-                            .fetchMissing(scope, TaskKind.ANTI_ENTROPY, ring().rangesOf(self), sources, failure -> {
-                                if (!ReplicaFailures.is(failure, FailureCode.OVERLOADED)) {
-                                    ended.tryComplete();
-                                }
-                            })
+                            .fetchMissing(
+                                    scope,
+                                    TaskKind.ANTI_ENTROPY,
+                                    ring().rangesOf(self),
+                                    sources,
+                                    host.transfer().ports().merge(),
+                                    failure -> {
+                                        if (!ReplicaFailures.is(failure, FailureCode.OVERLOADED)) {
+                                            ended.tryComplete();
+                                        }
+                                    })
                             .onComplete(fetched -> ended.tryComplete());
                     return ended.future();
                 }));

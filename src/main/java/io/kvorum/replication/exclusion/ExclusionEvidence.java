@@ -35,7 +35,7 @@ record ExclusionEvidence(String self, Exclusions.Entry own, Map<String, PurgeSta
                 && !(status.isOpen() && self.equals(status.silent()));
     }
 
-    /** Whether the member holds every write that was acknowledged for the keys that it shares with this node. */
+    /** Whether the member holds every write that was acknowledged for the keys that it shares with this node under the present members. */
     boolean isWitness(String node) {
         return isIntact(node)
                 && statuses.get(node).state() != PurgeStatus.State.EXCLUDED
@@ -53,7 +53,7 @@ record ExclusionEvidence(String self, Exclusions.Entry own, Map<String, PurgeSta
     private boolean isIntact(String node) {
         return hasClosed(node)
                 && !statuses.get(node).hasLostData()
-                && entryAt(node).passed() <= own.passed();
+                && statuses.keySet().stream().allMatch(any -> entryAt(any).passed() <= own.passed());
     }
 
     private Exclusions.Entry entryAt(String node) {

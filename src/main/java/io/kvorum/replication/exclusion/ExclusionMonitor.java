@@ -2,8 +2,11 @@ package io.kvorum.replication.exclusion;
 
 import io.kvorum.cluster.Exclusion;
 import io.kvorum.cluster.Exclusions;
+import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
+import io.kvorum.failure.FailureCode;
 import io.kvorum.replication.BackgroundContext;
+import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.Scope;
 import io.kvorum.replication.Subsystem;
 import io.kvorum.replication.TopologyListener;
@@ -13,15 +16,21 @@ import io.kvorum.replication.quarantine.CheckVariant;
 import io.kvorum.replication.quarantine.OldFiles;
 import io.kvorum.replication.quarantine.PurgeStatus;
 import io.kvorum.replication.quarantine.PurgeStatuses;
+import io.kvorum.replication.quarantine.RoomWait;
 import io.kvorum.replication.task.TaskKind;
 import io.kvorum.replication.transfer.RangeTransfer;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Ring;
+import io.kvorum.version.Record;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Excludes a member that all others have found silent, and prepares the purges without it.
@@ -39,6 +48,12 @@ public final class ExclusionMonitor implements Subsystem, TopologyListener {
     private final OpenExclusion exclusion;
     private final PurgeStatuses statuses;
     private Future<?> round = Future.succeededFuture();
+
+    /** The latest calls to the excluded members that are up. */
+    private Future<?> polls = Future.succeededFuture();
+
+    /** The excluded members whose latest status said that they are full. */
+    private final Set<String> full = new HashSet<>();
 
     /** The latest exclusion for which a comparison has begun; null before the first. */
     private Exclusion comparedFor;
@@ -59,6 +74,7 @@ public final class ExclusionMonitor implements Subsystem, TopologyListener {
             RangeTransfer transfer,
             OldFiles.Storage storage,
             PurgeStatuses statuses,
+            RoomWait room,
             OpenExclusion exclusion,
             Consumer<String> missed) {}
 
@@ -100,6 +116,12 @@ public final class ExclusionMonitor implements Subsystem, TopologyListener {
         topology.memberIds().stream()
                 .filter(node -> !context.ports().replicas().isUp(node))
                 .forEach(exclusion::noteDown);
+        if (polls.isComplete() && incarnationMonitor.exclusions().excludesAny()) {
+            polls = Future.join(statuses.reachable().stream()
+                    .filter(member -> incarnationMonitor.exclusions().excludes(member.id()))
+                    .map(this::poll)
+                    .toList());
+        }
         Exclusion opened = exclusion.opened();
         if (opened == null || !opened.equals(comparedFor)) {
             comparing.close();
@@ -110,10 +132,28 @@ public final class ExclusionMonitor implements Subsystem, TopologyListener {
                     .guard(incarnationMonitor.requireSaved().compose(saved -> statuses.ofOthers()))
                     .onSuccess(others -> {
                         if (silent.equals(exclusion.silent()) && Objects.equals(opened, exclusion.opened())) {
+                            others.remove(silent);
                             step(silent, opened, others);
                         }
                     });
         }
+    }
+
+    /** Asks an excluded member whether it is stalled. One whose disk is completely full cannot even report its status. */
+    private Future<?> poll(Member member) {
+        String node = member.id();
+        return context.scope().guard(statuses.of(member).otherwiseEmpty()).onSuccess(status -> {
+            boolean isFull = status != null && node.equals(status.silent());
+            if ((isFull || status == null) && incarnationMonitor.exclusions().excludes(node)) {
+                exclusion.noteStalled(node);
+            } else {
+                exclusion.endStall(node);
+                full.remove(node);
+            }
+            if (isFull && full.add(node)) {
+                context.ports().listener().excludedNodeIsFull(node);
+            }
+        });
     }
 
     private void step(String silent, Exclusion openedOrNull, Map<String, PurgeStatus> others) {
@@ -153,6 +193,9 @@ public final class ExclusionMonitor implements Subsystem, TopologyListener {
             incarnationMonitor.changeExclusions(now.forgetting());
         }
         for (String node : now.nodes()) {
+            if (now.of(node).passed() > before.of(node).passed()) {
+                exclusion.endStall(node);
+            }
             long number = now.of(node).number();
             if (number > before.of(node).number() && node.equals(exclusion.silent())) {
                 exclusion.open(new Exclusion(node, number));
@@ -171,9 +214,34 @@ public final class ExclusionMonitor implements Subsystem, TopologyListener {
         Scope scope = comparing;
         fetching = ring.rangesOf(self).within(ring.rangesOf(opened.node()));
         scope.onClose(() -> fetching = KeyRanges.NONE);
+        Promise<Throwable> refused = Promise.promise();
+        refused.future().onSuccess(first -> context.ports().listener().comparisonHeldUp(opened.node(), first));
         host.transfer()
-                .fetchMissing(scope, TaskKind.ANTI_ENTROPY, fetching, live, failure -> {})
+                .fetchMissing(scope, TaskKind.ANTI_ENTROPY, fetching, live, this::store, failure -> {
+                    if (ReplicaFailures.isFull(failure)) {
+                        refused.tryComplete(failure);
+                    }
+                })
                 .onSuccess(fetched -> storeComparison(opened, scope));
+    }
+
+    /**
+     * A full node gets room only from the purges that wait for this comparison. It therefore does without the records that
+     * have ended, which no witness needs. Values may exceed the memory limit, but must leave the disk's reserve to deletes.
+     */
+    private Future<Void> store(List<Record> page) {
+        Function<List<Record>, Future<Void>> merge = host.transfer().ports().merge();
+        return merge.apply(page).recover(failure -> {
+            if (!ReplicaFailures.isFull(failure)) {
+                return Future.failedFuture(failure);
+            }
+            List<Record> values = page.stream()
+                    .filter(record -> record.versioned().hasValue())
+                    .toList();
+            return ReplicaFailures.is(failure, FailureCode.MEMORY_FULL)
+                    ? host.storage().receiveInReserve(values)
+                    : merge.apply(values);
+        });
     }
 
     private void storeComparison(Exclusion opened, Scope scope) {

@@ -15,8 +15,10 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Whether this node takes part in purges without a silent member. Only a new number opens an exclusion. It stays in
- * memory, so a restart closes it, and so does any call that succeeds between the two nodes. Used on the coordinator's
- * loop.
+ * memory, so a restart closes it, and so does any call that succeeds between the two nodes.
+ *
+ * <p>An excluded member that is <i>stalled</i> responds, but cannot go on with its check. It counts as silent whatever calls
+ * succeed, because none of them carries a vote. Used on the coordinator's loop.
  */
 public final class OpenExclusion implements OldFiles.Excluding {
 
@@ -24,6 +26,7 @@ public final class OpenExclusion implements OldFiles.Excluding {
     private final ReplicationSettings settings;
     private final Members members;
     private final MemberSilences silences;
+    private final MemberSilences stalls = new MemberSilences();
     private final Clock clock;
 
     /** The last exclusion that was opened and not closed since; may be null. */
@@ -47,6 +50,21 @@ public final class OpenExclusion implements OldFiles.Excluding {
         silences.begin(node, clock.nanoTime());
     }
 
+    /** Notes that an excluded member is stalled. */
+    void noteStalled(String node) {
+        stalls.begin(node, clock.nanoTime());
+    }
+
+    /** Notes that the member goes on with its check, or has passed one. */
+    void endStall(String node) {
+        stalls.end(node);
+    }
+
+    private Long sinceNanos(String node) {
+        Long stalled = stalls.sinceNanos(node);
+        return stalled == null ? silences.sinceNanos(node) : stalled;
+    }
+
     /**
      * The member that this node is ready to exclude; null if there is none. After twice the transit time, no request
      * holds a vote of that member, and none of its calls is still being served.
@@ -61,7 +79,7 @@ public final class OpenExclusion implements OldFiles.Excluding {
         List<String> all = members.membership().ring().nodes();
         List<String> silent = all.stream()
                 .filter(node -> {
-                    Long since = silences.sinceNanos(node);
+                    Long since = sinceNanos(node);
                     return since != null && clock.nanoTime() - since >= longestNanos;
                 })
                 .toList();
@@ -88,7 +106,7 @@ public final class OpenExclusion implements OldFiles.Excluding {
     /** Opens an exclusion of the {@link #silent} member, whose number this node has only just taken. */
     void open(Exclusion exclusion) {
         opened = exclusion;
-        silentSinceNanos = silences.sinceNanos(exclusion.node());
+        silentSinceNanos = sinceNanos(exclusion.node());
         isCompared = false;
     }
 
@@ -114,7 +132,7 @@ public final class OpenExclusion implements OldFiles.Excluding {
         return entry.number() == exclusion.number()
                 && entry.passed() < exclusion.number()
                 && exclusion.node().equals(silent())
-                && Objects.equals(silentSinceNanos, silences.sinceNanos(exclusion.node()));
+                && Objects.equals(silentSinceNanos, sinceNanos(exclusion.node()));
     }
 
     /** Notes that the disk records the comparison under the open exclusion. */

@@ -27,6 +27,7 @@ public final class OldFiles implements Subsystem {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final Host host;
+    private final RoomWait room;
     private final PurgeStatuses statuses;
     private final PurgeConditions conditions;
     private final IncarnationAdvance advance;
@@ -52,8 +53,8 @@ public final class OldFiles implements Subsystem {
         /** Yields the number of keys that hold a value. */
         Future<Integer> liveKeys();
 
-        /** Merges records into the storage; fails if any of them was refused. */
-        Future<Void> receive(List<Record> records);
+        /** Merges records into the storage, which uses its reserve if it is full; fails if any of them was refused. */
+        Future<Void> receiveInReserve(List<Record> records);
 
         /** Yields the number of the log's last group commit. */
         Future<Long> lastCommit();
@@ -99,10 +100,11 @@ public final class OldFiles implements Subsystem {
         this.settings = context.settings();
         this.ports = context.ports();
         this.host = host;
-        statuses = new PurgeStatuses(context, host);
+        room = new RoomWait(context);
+        statuses = new PurgeStatuses(context, host, room);
         conditions = new PurgeConditions(settings.self(), host, statuses);
         advance = new IncarnationAdvance(context, host, statuses);
-        quarantine = new Quarantine(context, host, statuses, conditions);
+        quarantine = new Quarantine(context, host, statuses, conditions, room);
     }
 
     @Override
@@ -118,6 +120,10 @@ public final class OldFiles implements Subsystem {
                 ? host.storage().held(key, ports.nanosIn(settings.peerTimeoutMillis()))
                 : Future.failedFuture(new KvorumException(
                         FailureCode.NOT_READY, "The node has not yet confirmed that its data is complete"));
+    }
+
+    public RoomWait room() {
+        return room;
     }
 
     public PurgeStatuses statuses() {

@@ -161,14 +161,20 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
      * Fetches what the given members hold in some of this node's ranges and this node lacks, while it keeps serving them.
      * Completes when every one of those members has delivered all its records there.
      *
+     * @param merge stores a page, like {@link Ports#merge}
      * @param whenFailed told of each page that could not be fetched or stored, or is incomplete. The pull retries until the scope closes
      */
     public Future<Void> fetchMissing(
-            Scope parent, TaskKind kind, KeyRanges ranges, Collection<String> from, Consumer<Throwable> whenFailed) {
+            Scope parent,
+            TaskKind kind,
+            KeyRanges ranges,
+            Collection<String> from,
+            Function<List<Record>, Future<Void>> merge,
+            Consumer<Throwable> whenFailed) {
         return parent.inChild(scope -> {
             TransferProgress shared = new TransferProgress(context.in(scope), kind, currentRing::rangesOf, ports);
             shared.want(ranges, ranges);
-            Ports reporting = ports.reportingFailures(whenFailed);
+            Ports reporting = ports.withMerge(merge).reportingFailures(whenFailed);
             List<Future<Void>> pulls = new ArrayList<>();
             for (Member source : current.members()) {
                 KeyRanges held = currentRing.rangesOf(source.id()).within(ranges);

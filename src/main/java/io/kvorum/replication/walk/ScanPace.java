@@ -8,6 +8,8 @@ package io.kvorum.replication.walk;
  * grows. That does not suit a purge, whose work grows with that same load: it would fall behind for good, and the store
  * would fill up with keys that have ended. So a purge that is behind stops resting, and visits more records at once. It
  * does so only while it removes records, so that a purge that is blocked costs no more than any other scan.
+ *
+ * <p>A node that checks its files has no clients to spare. It rests only while the other replicas are slow to respond.
  */
 public final class ScanPace {
     /** The largest part of a purge that is behind. Nodes of all releases accept this many keys in a purge request. */
@@ -35,16 +37,21 @@ public final class ScanPace {
     /** A part grows only after a visit that took less than this, so that the next one does not time out. */
     private final long quickVisitMillis;
 
+    /** Whether this node serves nobody until the scan has ended. */
+    private final boolean isUrgent;
+
     /** The maximum number of records in the next part. */
     private int atOnce = FIRST_AT_ONCE;
 
-    /** Whether the scan has run for too long, and its latest visit has removed records. */
+    /** Whether a purge has run for too long and its latest visit has removed records, or an urgent scan may hurry. */
     private boolean isBehind;
 
     /** Filters of keys read this on the store's thread. */
     private volatile boolean wasBehind;
 
-    private ScanPace(long behindAfterMillis, int maxWhenBehind, long quickVisitMillis) {
+    private ScanPace(long behindAfterMillis, int maxWhenBehind, long quickVisitMillis, boolean isUrgent) {
+        this.isUrgent = isUrgent;
+        this.isBehind = isUrgent;
         this.behindAfterMillis = behindAfterMillis;
         this.maxWhenBehind = maxWhenBehind;
         this.quickVisitMillis = quickVisitMillis;
@@ -52,7 +59,12 @@ public final class ScanPace {
 
     /** The pace of a scan that may take as long as it needs. */
     static ScanPace unhurried() {
-        return new ScanPace(Long.MAX_VALUE, MAX_AT_ONCE, 0);
+        return new ScanPace(Long.MAX_VALUE, MAX_AT_ONCE, 0, false);
+    }
+
+    /** The pace of the check of old files, whose visits ask the other replicas about each record. */
+    public static ScanPace ofCheck(long peerTimeoutMillis) {
+        return new ScanPace(0, MAX_AT_ONCE, peerTimeoutMillis / 2, true);
     }
 
     /**
@@ -63,7 +75,7 @@ public final class ScanPace {
      * @param visitTimeoutMillis the timeouts of the calls that one visit makes in turn, added up
      */
     public static ScanPace ofPurge(long everyMillis, int maxAtOnce, long visitTimeoutMillis) {
-        return new ScanPace(behindAfterMillis(everyMillis), maxAtOnce, visitTimeoutMillis / 2);
+        return new ScanPace(behindAfterMillis(everyMillis), maxAtOnce, visitTimeoutMillis / 2, false);
     }
 
     /** The pace of a purge whose visits ask the holders of their keys twice: whether they agree, and then to remove them. */
@@ -91,7 +103,7 @@ public final class ScanPace {
 
     /** Adapts to a visit that has succeeded. */
     void visited(PacedWalk.Part part, long visitMillis, long scanMillis) {
-        isBehind = part.hasRemoved() && scanMillis >= behindAfterMillis;
+        isBehind = isUrgent ? visitMillis < quickVisitMillis : part.hasRemoved() && scanMillis >= behindAfterMillis;
         if (isBehind) {
             wasBehind = true;
         }

@@ -72,13 +72,13 @@ public final class Capacity {
      * Checks that the store can take a record, and returns the heap bytes that the record uses while it waits for the
      * disk.
      */
-    long admit(Record record, Record heldOrNull) {
+    long admit(Record record, Record heldOrNull, boolean usesReserve) {
         if (guards.table() != null) {
             guards.table().requireRoom();
         }
         guards.memoryLimit().update();
         long heldBack = guards.snapshots().memoryHeldBack();
-        return guards.limits().requireRoom(record, heldOrNull, memory, heldBack, wal.pendingMemory());
+        return guards.limits().requireRoom(record, heldOrNull, memory, heldBack, wal.pendingMemory(), usesReserve);
     }
 
     /**

@@ -2,6 +2,8 @@ package io.kvorum.node.meters;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
 import io.kvorum.testing.LoggedLines;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.Set;
@@ -18,6 +20,19 @@ class ReplicationMetersTest {
                             + " former member never handed all its data over to node4. To discard the values, move this"
                             + " node's data directory aside and restart the node. To keep them, although deleted keys"
                             + " may return, start it once with --set tombstones.keepSeconds=0");
+        }
+    }
+
+    @Test
+    void waits_for_room_are_logged_with_the_refusal_of_the_storage() {
+        try (LoggedLines log = LoggedLines.of("io.kvorum.replication")) {
+            ReplicationMeters meters = new ReplicationMeters(new SimpleMeterRegistry());
+            KvorumException refusal = new KvorumException(FailureCode.DISK_FULL, "Not enough disk space");
+
+            meters.checkHeldUp(refusal);
+            meters.comparisonHeldUp("node3", refusal);
+
+            assertThat(log.all()).hasSize(2).allMatch(line -> line.endsWith(". Not enough disk space"));
         }
     }
 

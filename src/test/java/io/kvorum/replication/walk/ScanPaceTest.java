@@ -43,6 +43,18 @@ class ScanPaceTest {
     }
 
     @Test
+    void check_rests_only_while_its_witnesses_are_slow() {
+        ScanPace check = ScanPace.ofCheck(PEER_TIMEOUT_MILLIS);
+        assertThat(check.restMillis(10)).isOne();
+
+        visitOften(check, false, PEER_TIMEOUT_MILLIS / 2, 0);
+        assertUnhurried(check);
+
+        visitOften(check, false, 10, 0);
+        assertThat(check.restMillis(10)).isOne();
+    }
+
+    @Test
     void purge_that_removes_nothing_more_slows_down_again() {
         visitOften(purge, true, 10, LATE_MILLIS);
         visitOften(purge, false, 10, 2 * LATE_MILLIS);

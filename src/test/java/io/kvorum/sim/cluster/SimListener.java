@@ -2,6 +2,7 @@ package io.kvorum.sim.cluster;
 
 import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Topology;
+import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.ReplicationListener;
 import io.kvorum.replication.transfer.TransferListener;
 import io.kvorum.sim.runtime.SimTime;
@@ -237,6 +238,22 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
         log.accept(() -> node + ": cannot check its old files, because " + replicas + " miss a source");
         recordEvent("old files wait for the operator");
         awaitsOperator = true;
+    }
+
+    @Override
+    public void checkHeldUp(Throwable cause) {
+        log.accept(() -> node + ": cannot finish its check: " + cause.getMessage());
+        recordEvent(ReplicaFailures.isFull(cause) ? "check waits for room" : "check fails");
+    }
+
+    @Override
+    public void comparisonHeldUp(String member, Throwable refusal) {
+        recordEvent("comparison waits for room");
+    }
+
+    @Override
+    public void excludedNodeIsFull(String member) {
+        recordEvent("excluded member is full");
     }
 
     @Override

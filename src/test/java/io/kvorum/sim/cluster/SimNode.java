@@ -5,6 +5,7 @@ import io.kvorum.bus.StorageMessages.Fetch;
 import io.kvorum.bus.StorageMessages.Fetched;
 import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
+import io.kvorum.cluster.Exclusions;
 import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.status.VotingStatus;
 import io.kvorum.config.KvorumConfig;
@@ -414,6 +415,11 @@ public final class SimNode {
     /** Sets this node's memory limits, with effect from the next start. Null restores those of the cluster. */
     public void limitMemory(MemorySettings memoryOrNull) {
         memoryOverride = memoryOrNull;
+    }
+
+    /** What this running node knows of exclusions. */
+    public Exclusions exclusions() {
+        return process().coordinator().members().incarnationMonitor().exclusions();
     }
 
     public MemorySettings memory() {

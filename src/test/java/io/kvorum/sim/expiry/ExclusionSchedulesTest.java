@@ -81,12 +81,7 @@ class ExclusionSchedulesTest {
     }
 
     private static Exclusions.Entry entry(SimNode at, SimNode of) {
-        return at.process()
-                .coordinator()
-                .members()
-                .incarnationMonitor()
-                .exclusions()
-                .of(of.id());
+        return at.exclusions().of(of.id());
     }
 
     private long times(String event) {

@@ -15,8 +15,9 @@ import java.util.Random;
  * the clients are still at work.
  *
  * @param faults the absence, the faults of the twist, and a few transient ones
+ * @param standIn null unless a second member goes away after a join
  */
-public record Absence(SimSettings settings, Twist twist, List<Fault> faults) {
+public record Absence(SimSettings settings, Twist twist, List<Fault> faults, StandIn standIn) {
 
     private static final long LEAVES_AT_MILLIS = 8_000;
     private static final int OPERATIONS = 150;
@@ -31,12 +32,13 @@ public record Absence(SimSettings settings, Twist twist, List<Fault> faults) {
 
     /** What else happens. */
     public enum Twist {
-        NONE,
+        /** The absent member returns with a full disk, or another member fills up before the exclusion. */
+        FULL_DISK,
         /** Another member goes away just before the first returns, and is excluded in turn. */
         SECOND_ABSENCE,
         /** The absent member comes back for a moment, perhaps too short for its check, and goes away again. */
         BRIEF_RETURN,
-        /** A node joins during the absence, or a member is removed. */
+        /** A node joins during the absence, or a member is removed. After half of the joins, another member goes away. */
         MEMBERS_CHANGE,
         /** Any one member loses its disk. */
         LOST_DISK,
@@ -62,6 +64,9 @@ public record Absence(SimSettings settings, Twist twist, List<Fault> faults) {
         long awayMillis = 45_000L + random.nextInt(65_000);
         long backMillis = LEAVES_AT_MILLIS + awayMillis;
         long laterMillis = 20_000 + random.nextLong(backMillis);
+        if (twist == Twist.MEMBERS_CHANGE && random.nextBoolean()) {
+            return withStandIn(settings, absent, other, random);
+        }
         List<Fault> faults = new ArrayList<>();
         faults.add(away(random, LEAVES_AT_MILLIS, awayMillis, absent));
         switch (twist) {
@@ -88,13 +93,28 @@ public record Absence(SimSettings settings, Twist twist, List<Fault> faults) {
                         absent,
                         1 + 2 * random.nextInt(48)));
             }
-            case NONE, UPGRADE -> {}
+            case FULL_DISK -> {
+                long fullAtMillis = any == absent ? backMillis - 1_000 : LEAVES_AT_MILLIS + random.nextInt(25_000);
+                faults.add(new Fault(Fault.Kind.DISK_FULL, fullAtMillis, 60_000, any, any, 100 + random.nextInt(300)));
+            }
+            case UPGRADE -> {}
         }
         // Beside a wrong clock or old files, a partition is beyond the limits of the store.
         if (twist != Twist.WRONG_CLOCKS && twist != Twist.OLD_FILES) {
             faults.addAll(Fault.draw(random, settings, settings.durationMillis(), random.nextInt(5), TRANSIENT_FAULTS));
         }
-        return new Absence(settings, twist, faults);
+        return new Absence(settings, twist, faults, null);
+    }
+
+    /** No other fault delays the return, so that it has a deadline. */
+    private static Absence withStandIn(SimSettings settings, int absent, int other, Random random) {
+        long backMillis = 70_000L + random.nextInt(20_000);
+        StandIn standIn = new StandIn(SimSettings.id(absent), backMillis);
+        List<Fault> faults = List.of(
+                away(random, LEAVES_AT_MILLIS, backMillis - LEAVES_AT_MILLIS, absent),
+                new Fault(Fault.Kind.JOIN, LEAVES_AT_MILLIS + random.nextInt(40_000), 0, other, other, 0),
+                away(random, backMillis - random.nextInt(StandIn.LEAD_MILLIS), 60_000, other));
+        return new Absence(settings, Twist.MEMBERS_CHANGE, faults, standIn);
     }
 
     private static Fault away(Random random, long atMillis, long forMillis, int node) {
@@ -103,6 +123,9 @@ public record Absence(SimSettings settings, Twist twist, List<Fault> faults) {
 
     /** Schedules the writes of values that the absent member holds, and that the others delete and purge. */
     public void start(SimCluster cluster, FaultInjector injector, Random random) {
+        if (standIn != null) {
+            standIn.start(cluster, injector);
+        }
         SimClient client = new SimClient(cluster, "archivist", random);
         for (int i = 0; i < KEYS; i++) {
             String key = "archive" + i;
