@@ -11,7 +11,6 @@ import io.kvorum.replication.Subsystem;
 import io.kvorum.replication.digest.Differences;
 import io.kvorum.replication.members.FormerReplicas;
 import io.kvorum.replication.members.Members;
-import io.kvorum.replication.members.OpenExclusion;
 import io.kvorum.replication.transfer.RangeTransfer;
 import io.kvorum.replication.trust.Duty;
 import io.kvorum.replication.walk.RecordWalk;
@@ -20,19 +19,19 @@ import io.kvorum.storage.metadata.PurgeHorizon;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** The entry to this package: lets members recognize this node's old files, and checks such files for purged values. */
 public final class OldFiles implements Subsystem {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final Host host;
+    private final RoomWait room;
     private final PurgeStatuses statuses;
     private final PurgeConditions conditions;
     private final IncarnationAdvance advance;
     private final Quarantine quarantine;
-    private final ExclusionMonitor exclusions;
 
     /** The calls to other members that the check needs. */
     public interface Nodes {
@@ -54,8 +53,8 @@ public final class OldFiles implements Subsystem {
         /** Yields the number of keys that hold a value. */
         Future<Integer> liveKeys();
 
-        /** Merges records into the storage; fails if any of them was refused. */
-        Future<Void> receive(List<Record> records);
+        /** Merges records into the storage, which uses its reserve if it is full; fails if any of them was refused. */
+        Future<Void> receiveInReserve(List<Record> records);
 
         /** Yields the number of the log's last group commit. */
         Future<Long> lastCommit();
@@ -73,10 +72,19 @@ public final class OldFiles implements Subsystem {
         Future<Void> setAside(List<Record> records);
     }
 
+    /** This node's part in the exclusion of another member, as its {@link PurgeStatus} reports it. */
+    public interface Excluding {
+        /** The member that this node is ready to exclude; null if there is none. */
+        String silent();
+
+        /** Whether the latest exclusion of that member is open. */
+        boolean isOpen();
+    }
+
     /**
      * The other parts of the node that this package uses.
      *
-     * @param missed told of each member that may lack records for which no hint exists
+     * @param variant supplies the variant for each attempt at the check
      */
     public record Host(
             Members members,
@@ -85,18 +93,18 @@ public final class OldFiles implements Subsystem {
             Storage storage,
             Nodes peers,
             Differences.Ports digests,
-            OpenExclusion exclusion,
-            Consumer<String> missed) {}
+            Excluding exclusion,
+            Supplier<CheckVariant> variant) {}
 
     public OldFiles(BackgroundContext context, Host host) {
         this.settings = context.settings();
         this.ports = context.ports();
         this.host = host;
-        statuses = new PurgeStatuses(context, host);
+        room = new RoomWait(context);
+        statuses = new PurgeStatuses(context, host, room);
         conditions = new PurgeConditions(settings.self(), host, statuses);
         advance = new IncarnationAdvance(context, host, statuses);
-        quarantine = new Quarantine(context, host, statuses, conditions);
-        exclusions = new ExclusionMonitor(context, host, statuses);
+        quarantine = new Quarantine(context, host, statuses, conditions, room);
     }
 
     @Override
@@ -106,21 +114,16 @@ public final class OldFiles implements Subsystem {
         quarantine.start();
     }
 
-    @Override
-    public void tick() {
-        exclusions.tick();
-    }
-
-    public ExclusionMonitor exclusions() {
-        return exclusions;
-    }
-
     /** Serves {@link Nodes#received}. Fails while this node's files may be old. */
     public Future<Record> received(String key) {
         return host.members().readGate().allows(Duty.WITNESS)
                 ? host.storage().held(key, ports.nanosIn(settings.peerTimeoutMillis()))
                 : Future.failedFuture(new KvorumException(
                         FailureCode.NOT_READY, "The node has not yet confirmed that its data is complete"));
+    }
+
+    public RoomWait room() {
+        return room;
     }
 
     public PurgeStatuses statuses() {

@@ -1,6 +1,7 @@
-package io.kvorum.replication.quarantine;
+package io.kvorum.replication.exclusion;
 
 import io.kvorum.cluster.Exclusions;
+import io.kvorum.replication.quarantine.PurgeStatus;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Ring;
 import java.util.Map;
@@ -34,7 +35,7 @@ record ExclusionEvidence(String self, Exclusions.Entry own, Map<String, PurgeSta
                 && !(status.isOpen() && self.equals(status.silent()));
     }
 
-    /** Whether the member holds every write that was acknowledged for the keys that it shares with this node. */
+    /** Whether the member holds every write that was acknowledged for the keys that it shares with this node under the present members. */
     boolean isWitness(String node) {
         return isIntact(node)
                 && statuses.get(node).state() != PurgeStatus.State.EXCLUDED
@@ -52,7 +53,7 @@ record ExclusionEvidence(String self, Exclusions.Entry own, Map<String, PurgeSta
     private boolean isIntact(String node) {
         return hasClosed(node)
                 && !statuses.get(node).hasLostData()
-                && entryAt(node).passed() <= own.passed();
+                && statuses.keySet().stream().allMatch(any -> entryAt(any).passed() <= own.passed());
     }
 
     private Exclusions.Entry entryAt(String node) {
