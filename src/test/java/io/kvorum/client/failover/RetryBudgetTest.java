@@ -23,6 +23,14 @@ class RetryBudgetTest {
     }
 
     @Test
+    void shed_calls_earn_nothing() {
+        granted(budget::tryRetry);
+        IntStream.range(0, 80).forEach(i -> budget.called());
+        IntStream.range(0, 60).forEach(i -> budget.shed());
+        assertThat(granted(budget::tryRetry)).isEqualTo(2);
+    }
+
+    @Test
     void after_an_outage_single_trials_pass_and_each_success_admits_two_more() {
         assertThat(granted(budget::tryRetryAfterOutage)).isEqualTo(11);
         nanos += 60_000_000_000L;
