@@ -201,7 +201,8 @@ class ExclusionWaitSchedulesTest {
 
     /** Fills a with keys that end at once, and leaves some tombstones and lasting values on b alone. */
     private List<String> fillSurvivor(int lastingValues) {
-        restartWith(a, SMALL_MEMORY);
+        // The short queue keeps one page from passing the limit as a whole.
+        restartWith(a, new MemorySettings(SMALL_MEMORY.recordBytes(), 12_000, 0, 0, 2_048));
         script.awaitWithin(10, "a votes", a::canVote);
         c.kill();
         script.advanceSeconds(2);
@@ -212,9 +213,12 @@ class ExclusionWaitSchedulesTest {
         assertThat(ending).hasSizeBetween(10, 159);
         long now = b.clock().wallMillis();
         List<Record> onlyOnB = Stream.concat(
-                        keys("lasting", lastingValues).stream().map(key -> Versions.first(key, "writer", now, LARGE)),
-                        keys("ended", 100).stream()
-                                .map(key -> Versions.first(key, "writer", now, "v"))
+                        keys("lasting", lastingValues).stream()
+                                .map(key -> Versions.first(
+                                        key, "writer@" + Integer.toHexString(key.hashCode()), now, LARGE)),
+                        keys("e".repeat(400), 160).stream()
+                                .map(key ->
+                                        Versions.first(key, "writer@" + Integer.toHexString(key.hashCode()), now, "v"))
                                 .map(record -> Record.of(
                                         record.key(), record.versioned().withoutValues(value -> true))))
                 .toList();
@@ -236,9 +240,9 @@ class ExclusionWaitSchedulesTest {
 
     @Test
     void survivor_without_room_for_live_values_is_no_witness_and_says_why() {
-        fillSurvivor(20);
+        fillSurvivor(70);
 
-        script.awaitWithin(45, "the warning", () -> times("comparison waits for room") > 0);
+        script.awaitWithin(90, "the warning", () -> times("comparison waits for room") > 0);
         script.advanceSeconds(15);
 
         assertThat(times("comparison waits for room")).isOne();
