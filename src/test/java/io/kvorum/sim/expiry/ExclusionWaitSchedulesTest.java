@@ -213,9 +213,12 @@ class ExclusionWaitSchedulesTest {
         assertThat(ending).hasSizeBetween(10, 159);
         long now = b.clock().wallMillis();
         List<Record> onlyOnB = Stream.concat(
-                        keys("lasting", lastingValues).stream().map(key -> Versions.first(key, "writer", now, LARGE)),
+                        keys("lasting", lastingValues).stream()
+                                .map(key -> Versions.first(
+                                        key, "writer@" + Integer.toHexString(key.hashCode()), now, LARGE)),
                         keys("e".repeat(400), 160).stream()
-                                .map(key -> Versions.first(key, "writer", now, "v"))
+                                .map(key ->
+                                        Versions.first(key, "writer@" + Integer.toHexString(key.hashCode()), now, "v"))
                                 .map(record -> Record.of(
                                         record.key(), record.versioned().withoutValues(value -> true))))
                 .toList();
