@@ -54,6 +54,8 @@ class Update:
         self._attempted_at = now()
         # Whether the last call of the function has outlasted its turn.
         self._was_slow = False
+        # What all calls of the function have taken in this turn.
+        self._function_seconds = 0.0
 
     async def run(self) -> Any:
         value = await self._session.admit(self._retry, self._ticket)
@@ -114,13 +116,14 @@ class Update:
         turns.hold_until(self._key, self._ticket, called_at + turn)
         new = await self._session.runtime.call_application(self._change, old)
         seconds = now() - called_at
+        self._function_seconds += seconds
         self._was_slow = seconds > self._turn
         self._turn = max(self._turn, 2 * seconds)
         turns.hold_until(self._key, self._ticket, now() + self._timeout)
         return new
 
     async def _take_turn(self, has_turn: bool) -> Any:
-        """The loser of a conflict keeps its turn.
+        """The loser of a conflict keeps its turn, until its function has used that up.
 
         Otherwise a younger update would win in its place, and the loser would sit out the pause
         that follows, only to meet the rivals again.
@@ -133,13 +136,15 @@ class Update:
             )
         # The pause for rivals is part of the turn, so the whole queue waits.
         pause = min(self._pacing.take_pause(now()), self._deadline.remaining() / 4)
+        self._function_seconds = 0.0
         while True:
             await self._session.runtime.sleep(pause)
             try:
                 return await self._attempt()
             except ConditionFailedError:
                 pause = self._conflict_pause()
-                if self._was_slow or self._ticket.is_refused or pause > self._deadline.remaining():
+                is_over = self._function_seconds > _TURN or self._ticket.is_refused
+                if is_over or pause > self._deadline.remaining():
                     raise
 
     async def _attempt(self) -> Any:

@@ -12,7 +12,7 @@ package io.kvorum.replication;
  * @param silenceMillis how long a request waits for an unresponsive peer before it proceeds without it, while the usual
  *     response time is unknown
  * @param maxBacklogBytes the upper bound of {@link #backlogBytes}
- * @param starts how many client requests an event loop starts in the turn after a long one
+ * @param starts how many Paxos requests may always start in a turn of the event loop
  * @param assignsIds false makes every write go without an id of its node, as it otherwise does only after three refused ones
  */
 public record BusyThresholds(

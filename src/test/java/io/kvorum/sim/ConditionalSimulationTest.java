@@ -82,4 +82,10 @@ class ConditionalSimulationTest {
         long seed = 21_662_182_380_121L;
         Simulation.runConditional(seed, Tuning.draw(seed), null).coverage().requireAll("client heard outcome_unknown");
     }
+
+    @Test
+    @Tag("long")
+    void every_invariant_holds_while_requests_wait_behind_long_turns() {
+        Simulation.runConditional(73, Tuning.draw(73), null).coverage().requireAll("client heard overloaded");
+    }
 }

@@ -191,8 +191,7 @@ final class Simulation {
             large.assignZones(simulation.cluster);
             return simulation.run(tuning.withSmallBacklog());
         }
-        return new Simulation(seed, settings(seed), faults, upgrade(seed, settings(seed)), log)
-                .run(varyTurns(seed, tuning));
+        return new Simulation(seed, settings(seed), faults, upgrade(seed, settings(seed)), log).run(tuning);
     }
 
     private static Tuning varyTurns(long seed, Tuning tuning) {

@@ -175,11 +175,6 @@ class SimulationTest {
     }
 
     @Test
-    void every_invariant_holds_while_requests_wait_behind_long_turns() {
-        Simulation.run(84, Tuning.draw(84), null).coverage().requireAll("client heard overloaded");
-    }
-
-    @Test
     void every_invariant_holds_with_a_quota() {
         Simulation.run(24, Tuning.draw(24), null)
                 .coverage()

@@ -57,15 +57,18 @@ final class Limiter {
         return held.isEmpty() && inFlight < limit.get();
     }
 
-    /** At the highest limit no call queues at the node, so a burst may use all of its time. In a known overload it needs half. */
+    /**
+     * In an overload a call needs half of its timeout. A burst should succeed, so its calls need only what calls now
+     * take, and nothing at the highest limit, where no call queues at the node.
+     */
     private boolean isTooLate(Call call) {
         long now = nowMillis();
         long joinedAt = now - call.elapsedMillis();
-        boolean isOverload = backlog.isOverload(joinedAt, now);
-        if ((isOverload || limit.isHalved()) && call.remainingMillis() < call.elapsedMillis()) {
-            return true;
+        long left = call.remainingMillis();
+        if (limit.isHalved() || backlog.isOverload(joinedAt, now)) {
+            return left < call.elapsedMillis() || backlog.isTooLate(joinedAt, left);
         }
-        return backlog.isTooLate(joinedAt, call.remainingMillis()) && (limit.get() < limit.max() || isOverload);
+        return limit.get() < limit.max() && backlog.isTooLate(joinedAt, 2 * left);
     }
 
     private long nowMillis() {

@@ -35,7 +35,7 @@ import java.util.function.Supplier;
  *       linearizable read guarantees.
  *   <li>A client that is busy with a key pauses between turns as {@link Pacing} says, so that other clients get to write.
  *   <li>The loser of a conflict keeps its turn. Otherwise a younger update would win in its place, and the loser would
- *       sit out the pause that follows, only to meet the rivals again.
+ *       sit out the pause that follows, only to meet the rivals again. All calls of its function share the turn's limit.
  * </ol>
  */
 public final class UpdateQueues implements Update.Turns {
@@ -86,6 +86,9 @@ public final class UpdateQueues implements Update.Turns {
         /** When the ticket began to wait, and later when its latest attempt began. */
         private long sinceNanos = nanoTime.getAsLong();
 
+        /** What all calls of the function have taken in this turn. */
+        private long functionNanos;
+
         /** The timer that ends the wait, and later the turn; null during a turn unless its function delays another update. */
         private Timer timer;
 
@@ -111,7 +114,11 @@ public final class UpdateQueues implements Update.Turns {
         @Override
         public Future<Value> runFunction(Supplier<Future<Value>> function) {
             enterFunction(this);
-            return function.get().andThen(ended -> leaveFunction(this));
+            long calledNanos = nanoTime.getAsLong();
+            return function.get().andThen(ended -> {
+                functionNanos += nanoTime.getAsLong() - calledNanos;
+                leaveFunction(this);
+            });
         }
 
         @Override
@@ -219,7 +226,7 @@ public final class UpdateQueues implements Update.Turns {
     }
 
     private synchronized boolean keepTurn(Ticket ticket, long delayMillis) {
-        if (ticket.queue.holder != ticket) {
+        if (ticket.queue.holder != ticket || TimeUnit.NANOSECONDS.toMillis(ticket.functionNanos) > ticket.holdMillis) {
             return false;
         }
         long nowNanos = nanoTime.getAsLong();

@@ -23,13 +23,13 @@ import java.util.function.Supplier;
 
 /**
  * Keeps the turns of an overloaded event loop short. A turn that starts all that has arrived makes the next one longer
- * still, until the calls of peers time out behind it. So after a long turn only a few client requests start in each,
+ * still, until the calls of peers time out behind it. So after a long turn only a few Paxos requests start in each,
  * and the others wait. A loop that waits for a disk or a peer turns at once, so nothing waits here for long.
  *
- * <p>As in CoDel, a burst may wait for most of its time, but a standing queue is kept short. Used on one event loop.
+ * <p>As in CoDel, a burst may wait for most of its time, but a standing queue is kept short. Used on the home loop.
  */
-public final class StartQueue {
-    static final long LONG_TURN_MILLIS = 40;
+final class StartQueue {
+    static final long LONG_TURN_MILLIS = 100;
 
     /** No request is refused before it has waited this long. In an overload, only finishing ones wait longer. */
     static final long SHORT_WAIT_MILLIS = 200;
@@ -51,10 +51,10 @@ public final class StartQueue {
 
     private final Set<Waiter> beginning = new LinkedHashSet<>();
 
-    /** How many of {@link #beginning} have each key. No request passes one of its own key. */
-    private final Map<String, Integer> beginningOfKey = new HashMap<>();
+    /** How many waiters have each key. No request passes one of its own key. */
+    private final Map<String, Integer> waitersOfKey = new HashMap<>();
 
-    /** The limit of starts in a turn. A long turn resets it, and each request that ends adds one. */
+    /** The limit of starts in a turn. A long turn lowers it, and each request that ends adds one. */
     private int limit = MAX_STARTS;
 
     /** The starts since the last timed turn ended. A turn is timed only beyond {@link #minStarts}, which spares a light load the cost. */
@@ -83,10 +83,6 @@ public final class StartQueue {
         }
     }
 
-    public StartQueue(CoordinatorService.Ports ports) {
-        this(ports.scheduler(), ports.clock(), ports.busy().starts());
-    }
-
     StartQueue(Scheduler scheduler, Clock clock, int minStarts) {
         this.scheduler = scheduler;
         this.clock = clock;
@@ -96,16 +92,20 @@ public final class StartQueue {
 
     /**
      * Handles a client's request in this turn or a later one, or fails with OVERLOADED. What other nodes ask for has
-     * begun there, and never waits.
+     * begun there, and never waits. A plain request is cheap, and its window is short, so it waits only behind its key.
      */
-    public <A> Future<A> start(BusMessage<?> message, Supplier<Future<A>> handler) {
-        if (message instanceof Read read) {
+    <A> Future<A> start(BusMessage<?> message, Supplier<Future<A>> handler) {
+        if (message instanceof Read read && (read.request().isLinearizable() || isWaiting(read.key()))) {
             return start(read.key(), read.request().deadlineNanos(), null, handler);
         }
         WriteRequest write = writeOrNull(message);
-        return write == null || write.forwarded()
-                ? handler.get()
-                : start(write.key(), write.deadlineNanos(), write, handler);
+        return write != null && !write.forwarded() && (write.needsPaxos() || isWaiting(write.key()))
+                ? start(write.key(), write.deadlineNanos(), write, handler)
+                : handler.get();
+    }
+
+    private boolean isWaiting(String key) {
+        return !isEmpty() && waitersOfKey.containsKey(key);
     }
 
     private <A> Future<A> start(String key, long deadlineNanos, WriteRequest writeOrNull, Supplier<Future<A>> handler) {
@@ -114,12 +114,8 @@ public final class StartQueue {
         }
         Waiter waiter = new Waiter(key, deadlineNanos);
         boolean isFinishing = writeOrNull != null && writeOrNull.options().contains(RequestFields.IF_MATCH);
-        if (isFinishing && !beginningOfKey.containsKey(key)) {
-            finishing.add(waiter);
-        } else {
-            beginning.add(waiter);
-            beginningOfKey.merge(key, 1, Integer::sum);
-        }
+        (isFinishing && !isWaiting(key) ? finishing : beginning).add(waiter);
+        waitersOfKey.merge(key, 1, Integer::sum);
         return waiter.turn.future().compose(turn -> {
             if (writeOrNull != null) {
                 writeOrNull.abandonment().throwIfAbandoned();
@@ -170,7 +166,9 @@ public final class StartQueue {
     }
 
     private void endTurn() {
-        limit = isLongTurn() ? minStarts : limit;
+        if (isLongTurn()) {
+            limit = isOverloaded() ? minStarts : Math.max(minStarts, started / 2);
+        }
         started = 0;
         isTurnTimed = false;
         if (!isEmpty()) {
@@ -193,9 +191,8 @@ public final class StartQueue {
     private void remove(Waiter waiter) {
         waiter.timer.cancel();
         finishing.remove(waiter);
-        if (beginning.remove(waiter)) {
-            beginningOfKey.computeIfPresent(waiter.key, (key, count) -> count == 1 ? null : count - 1);
-        }
+        beginning.remove(waiter);
+        waitersOfKey.computeIfPresent(waiter.key, (key, count) -> count == 1 ? null : count - 1);
     }
 
     private boolean isOverloaded() {

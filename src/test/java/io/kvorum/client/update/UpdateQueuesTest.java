@@ -285,6 +285,21 @@ class UpdateQueuesTest {
     }
 
     @Test
+    void a_loser_keeps_its_turn_only_until_its_function_has_used_it_up() {
+        AtomicLong nanos = new AtomicLong();
+        UpdateTurn turn = await(new UpdateQueues(vertx, nanos::get).take("k", 0, LONG.toMillis(), 200));
+        Supplier<Future<Value>> function = () -> {
+            nanos.addAndGet(Duration.ofMillis(170).toNanos());
+            return Future.succeededFuture(Value.text("a"));
+        };
+
+        await(turn.runFunction(function));
+        assertThat(turn.keep(0)).isTrue();
+        await(turn.runFunction(function));
+        assertThat(turn.keep(0)).isFalse();
+    }
+
+    @Test
     void a_retry_goes_ahead_of_younger_updates() {
         UpdateTurn first = await(queues.take("k", 2, LONG.toMillis(), LONG.toMillis()));
         Future<UpdateTurn> younger = queues.take("k", 3, LONG.toMillis(), LONG.toMillis());

@@ -8,6 +8,7 @@ import io.kvorum.bus.CoordinatorMessages.Write;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
+import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.request.ETags;
 import io.kvorum.request.ReadRequest;
 import io.kvorum.request.RequestFields;
@@ -30,7 +31,10 @@ import org.junit.jupiter.api.Test;
 class StartQueueTest {
     private static final int MIN_STARTS = 16;
     private static final long TIMEOUT_MILLIS = 2_000;
-    private static final long LONG_MILLIS = StartQueue.LONG_TURN_MILLIS + 10;
+    private static final long LONG_MILLIS = StartQueue.LONG_TURN_MILLIS + 25;
+    private static final RequestOptions LINEARIZABLE =
+            RequestOptions.NONE.with(RequestFields.R, QuorumLevel.LINEARIZABLE);
+    private static final RequestOptions INSERT = RequestOptions.NONE.with(RequestFields.IF_NONE_MATCH, ETags.ANY);
     private static final RequestOptions IF_MATCH = RequestOptions.NONE.with(RequestFields.IF_MATCH, ETags.ANY);
 
     private final ManualClock clock = new ManualClock();
@@ -95,7 +99,7 @@ class StartQueueTest {
     void a_burst_may_wait_for_three_quarters_of_its_time() {
         haveLongTurn();
         List<Future<Void>> burst = reads(1_000, TIMEOUT_MILLIS);
-        endTurnsFor(1_450);
+        endTurnsFor(1_375);
         assertThat(burst).noneMatch(Future::failed);
 
         endTurnAfter(LONG_MILLIS);
@@ -121,7 +125,7 @@ class StartQueueTest {
         assertThat(renewal.failed()).isFalse();
 
         endTurnsFor(StartQueue.CALM_MILLIS);
-        List<Future<Void>> after = reads(200, TIMEOUT_MILLIS);
+        List<Future<Void>> after = reads(100, TIMEOUT_MILLIS);
         endTurnsFor(1_000);
         assertThat(after).noneMatch(Future::failed);
     }
@@ -129,7 +133,7 @@ class StartQueueTest {
     @Test
     void a_hurried_request_is_refused_in_time_and_causes_no_other_refusal() {
         haveLongTurn();
-        List<Future<Void>> patient = reads(300, TIMEOUT_MILLIS);
+        List<Future<Void>> patient = reads(150, TIMEOUT_MILLIS);
         Future<Void> hurried = reads(1, 250).get(0);
         endTurnsFor(200);
         assertThat(codeOf(hurried)).isEqualTo(FailureCode.OVERLOADED);
@@ -148,25 +152,36 @@ class StartQueueTest {
     }
 
     @Test
-    void what_has_begun_goes_first_but_passes_no_write_of_its_key() {
+    void what_has_begun_and_plain_requests_go_first_but_none_passes_its_own_key() {
         haveLongTurn();
         reads(MIN_STARTS, TIMEOUT_MILLIS);
         started.clear();
-        Write plain = new Write(put("a", RequestOptions.NONE));
-        Write behindPlain = new Write(put("a", IF_MATCH));
+        Write insert = new Write(put("a", INSERT));
+        Write plainBehind = new Write(put("a", RequestOptions.NONE));
+        Write ifMatchBehind = new Write(put("a", IF_MATCH));
         Write renewal = new Write(put("b", IF_MATCH));
-        Write forwarded = new Write(put("c", RequestOptions.NONE).asForwarded());
-        List.of(plain, behindPlain, renewal, forwarded).forEach(this::start);
+        Write forwarded = new Write(put("c", INSERT).asForwarded());
+        Write plain = new Write(put("d", RequestOptions.NONE));
+        List.of(insert, plainBehind, ifMatchBehind, renewal, forwarded, plain).forEach(this::start);
         endTurnAfter(1);
 
-        assertThat(started).containsExactly(forwarded, renewal, plain, behindPlain);
+        assertThat(started).containsExactly(forwarded, plain, renewal, insert, plainBehind, ifMatchBehind);
+    }
+
+    @Test
+    void a_long_turn_halves_the_starts_of_a_burst() {
+        reads(1_000, TIMEOUT_MILLIS);
+        endTurnAfter(LONG_MILLIS);
+        reads(1_000, TIMEOUT_MILLIS);
+
+        assertThat(started).hasSize(1_500);
     }
 
     @Test
     void a_write_whose_caller_has_hung_up_never_starts() {
         haveLongTurn();
         reads(MIN_STARTS, TIMEOUT_MILLIS);
-        Write write = new Write(put("a", RequestOptions.NONE).withAbandonment(() -> Optional.of("The client left")));
+        Write write = new Write(put("a", INSERT).withAbandonment(() -> Optional.of("The client left")));
         Future<Void> result = start(write);
         endTurnAfter(1);
 
@@ -197,7 +212,7 @@ class StartQueueTest {
 
     private List<Future<Void>> reads(int count, long timeoutMillis) {
         return IntStream.range(0, count)
-                .mapToObj(i -> start(new Read(new ReadRequest("k" + i, RequestOptions.NONE, nanosIn(timeoutMillis)))))
+                .mapToObj(i -> start(new Read(new ReadRequest("k" + i, LINEARIZABLE, nanosIn(timeoutMillis)))))
                 .toList();
     }
 

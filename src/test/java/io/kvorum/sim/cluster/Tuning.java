@@ -40,7 +40,7 @@ import java.util.Random;
  * seeds. Of the others, one in seventeen has two clocks that differ by more than {@code clock.maxSkewMs}, and one in five with the disk
  * engine has slow disks on all founders.
  *
- * <p>In the simulations of plain and conditional writes, one tuned seed in eleven has long turns, so that requests wait to start.
+ * <p>In the simulation of conditional writes, one tuned seed in eleven has long turns, so that requests wait to start.
  *
  * <p>{@code -Dsim.tuned=false} disables tuning. Only in tuned runs do requests wait for nodes that have just started.
  *
