@@ -79,20 +79,21 @@ public final class ClusterCheck {
                 }
                 requireNoForeignDisk(peer, found);
                 requireSameConflicts(found);
-                return requireNoOwnRecords();
+                return requireNoOwnRecords(found.topology());
             });
         });
     }
 
     /** A {@link LoneNode} that members claim stops, because clients take its answers for the cluster's. */
-    private Future<Void> requireNoOwnRecords() {
+    private Future<Void> requireNoOwnRecords(Topology claimant) {
         if (!topology().hasAlwaysHadOnly(settings.self())) {
             return Future.succeededFuture();
         }
         return ports.isEmpty().get().map(isEmpty -> {
             // A concurrent check may have let the empty node in, and the records are then the cluster's.
             if (!isEmpty && topology().hasAlwaysHadOnly(settings.self())) {
-                KvorumException reason = LoneNode.refusal(settings.self(), true);
+                KvorumException reason =
+                        LoneNode.refusal(settings.self(), LoneNode.hasRunIn(claimant, settings.self()));
                 ports.stop().accept(reason);
                 throw refusal(reason.getMessage());
             }

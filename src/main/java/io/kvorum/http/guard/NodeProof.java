@@ -82,10 +82,16 @@ final class NodeProof {
             return Optional.of("Joining requires the cluster secret as well as a certificate."
                     + " Set access.clusterSecretFile on the joining node");
         }
-        return isShared(certified) || peers.contains(id)
-                ? Optional.empty()
-                : Optional.of("A certificate alone admits no new node. Run \"kvorum cluster join " + id
-                        + " HOST:PORT\" as an admin, or give all nodes the same access.clusterSecretFile");
+        if (isShared(certified) || peers.contains(id)) {
+            return Optional.empty();
+        }
+        Topology known = topology.get();
+        boolean isSingle = known != null && known.members().size() == 1;
+        return Optional.of("A certificate alone admits no new node. Give all nodes the same access.clusterSecretFile,"
+                + " or run \"kvorum cluster join " + id + " HOST:PORT\" as an admin"
+                + (isSingle
+                        ? ". That command adds no copies of the keys, so run \"kvorum cluster set --n 3 --wait\" once there are three nodes"
+                        : ""));
     }
 
     private boolean isShared(Certified certified) {

@@ -113,7 +113,7 @@ public final class StartingFiles {
      */
     private static void forgetOwnCluster(StoredState stored, String id) throws IOException {
         if (!stored.isEmpty()) {
-            throw LoneNode.refusal(id, true);
+            throw LoneNode.refusal(id, false);
         }
         stored.directory().deleteDurably(StateFile.VOTER);
     }

@@ -85,9 +85,7 @@ class LoneNodeSchedulesTest {
         site.crash(4);
         assertSucceeded(site.join(1, 4, site.address(4)));
 
-        assertThat(site.rebootExpectingRefusal(4, seeds))
-                .contains(RULE, "already has a node4")
-                .doesNotContain("import");
+        assertThat(site.rebootExpectingRefusal(4, seeds)).contains(RULE, WARNING);
 
         assertKeyStaysOn(4);
     }
@@ -114,6 +112,33 @@ class LoneNodeSchedulesTest {
         site.await(10, "the start", () -> !site.topology(3).equals(Topology.NONE));
         assertThat(site.topology(3).memberIds()).containsExactly("node1", "node2", "node3");
         site.verify();
+    }
+
+    @Test
+    void member_that_has_run_alone_after_losing_its_disk_is_not_told_to_import() {
+        site.crash(3);
+        site.node(3).wipe();
+        site.cluster.network().setInterceptor((from, call, send) -> true);
+        tryAlone(3, false);
+        site.crash(3);
+        site.cluster.network().setInterceptor((from, call, send) -> false);
+
+        assertThat(site.rebootExpectingRefusal(3))
+                .contains("already has a node3")
+                .doesNotContain("import");
+    }
+
+    @Test
+    void removed_member_that_is_started_alone_on_an_empty_disk_stays_alone() {
+        site.crash(3);
+        site.advance(5_000);
+        assertSucceeded(site.leave(1, 3, true));
+        site.node(3).wipe();
+
+        startAlone(3, ON_THE_NETWORK);
+        site.advance(10_000);
+
+        assertThat(site.topology(1).isNode("node3")).isFalse();
     }
 
     @Test
