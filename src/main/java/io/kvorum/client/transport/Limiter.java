@@ -57,10 +57,7 @@ final class Limiter {
         return held.isEmpty() && inFlight < limit.get();
     }
 
-    /**
-     * In an overload a call needs half of its timeout. A burst should succeed, so its calls need only what calls now
-     * take, and nothing at the highest limit, where no call queues at the node.
-     */
+    /** In an overload a call needs half of its timeout. At the highest limit no call queues at the node, so a burst may use all. */
     private boolean isTooLate(Call call) {
         long now = nowMillis();
         long joinedAt = now - call.elapsedMillis();
@@ -68,7 +65,7 @@ final class Limiter {
         if (limit.isHalved() || backlog.isOverload(joinedAt, now)) {
             return left < call.elapsedMillis() || backlog.isTooLate(joinedAt, left);
         }
-        return limit.get() < limit.max() && backlog.isTooLate(joinedAt, 2 * left);
+        return limit.get() < limit.max() && backlog.isTooLate(joinedAt, left);
     }
 
     private long nowMillis() {
