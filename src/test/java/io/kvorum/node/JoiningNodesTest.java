@@ -93,7 +93,7 @@ class JoiningNodesTest {
         nodes.startWithoutAwaitingPeers("node1");
 
         assertThat(Futures.awaitFailure(nodes.node("node1").failure(), KvorumException.class))
-                .hasMessageContainingAll("Only an empty node can join", "already has a node1");
+                .hasMessageContainingAll("Only an empty node can join", "kvorum export");
         assertThat(api("node2").get("key", "").status()).isNotEqualTo(200);
     }
 
