@@ -17,7 +17,8 @@ from typing import Any
 from generators import Load, timed, wrk_command, wrk_result
 from growth import restart
 from machine import Failure, Server, ended, free_port, run_client, start_client
-from memory import PATIENCE_SECONDS, SEEDS, STEP_SECONDS, Cgroup, limited, peak_mib
+from cgroups import Cgroup, limited
+from memory import PATIENCE_SECONDS, SEEDS, STEP_SECONDS, peak_mib
 from report import progress, table
 from settling import settle
 from subjects import Kvorum1, java

@@ -17,7 +17,8 @@ from typing import Any
 
 from documents import BATCH, Documents, batches, holds
 from machine import Failure, Server, free_ports, run_client
-from memory import PATIENCE_SECONDS, Cgroup
+from cgroups import Cgroup
+from memory import PATIENCE_SECONDS
 from meter import KEEP_COMPILERS, Meter, Reading
 from report import progress
 from subjects import Kvorum3, get, java

@@ -13,7 +13,7 @@ from typing import Any
 
 from client import compile_client, java_command
 from machine import Failure, ended, run_client, start_client
-from memory import Cgroup, limited
+from cgroups import Cgroup, limited
 from report import progress, table
 from subjects import Kvorum3, get, metric, post
 

@@ -7,7 +7,7 @@ import builds
 from disk import Confined
 from fill import fill
 from measure import load_of
-from memory import limited
+from cgroups import limited
 from report import table
 
 ENGINES = ("disk", "memory")

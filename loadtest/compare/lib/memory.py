@@ -1,16 +1,15 @@
 """One node under a memory limit: how many keys it takes, and whether it stays alive when it is full."""
 
-import contextlib
 import itertools
 import json
-import os
 import re
 import time
 import urllib.error
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+from cgroups import Cgroup, limited
 from fill import fill
 from generators import Load, timed
 from growth import restart
@@ -18,7 +17,6 @@ from machine import Failure
 from report import progress, table
 from subjects import Kvorum1, get, metric, post
 
-CGROUPS = Path("/sys/fs/cgroup")
 BATCH_KEYS = 1000
 LARGE_BYTES = 1 << 20
 # A full node answers slowly where other programs have the processors, and nothing is timed here.
@@ -27,50 +25,7 @@ STEP_SECONDS = 3600
 LIST_TRIES = 20
 # The same batch is sent again after these.
 PASSING = {"overloaded", "deadline_expired", "outcome_unknown", "memory_full"}
-CGROUP_NUMBERS = itertools.count(1)
 SEEDS = itertools.count(1)
-
-
-class Cgroup:
-    """A memory cgroup of version 1 or 2, without swap."""
-
-    def __init__(self) -> None:
-        own = dict(line.split(":", 2)[1:] for line in Path("/proc/self/cgroup").read_text().splitlines())
-        self.is_v1 = "memory" in own
-        # In version 2 a cgroup that holds processes, as ours does, can give no limits to its children.
-        parent = CGROUPS / "memory" / own["memory"].lstrip("/") if self.is_v1 else CGROUPS / os.path.dirname(own.get("", "")).lstrip("/")
-        self.path = parent / f"kvorum-compare-{os.getpid()}-{next(CGROUP_NUMBERS)}"
-
-    def around(self, command: list[Any]) -> list[Any]:
-        """The same command, started inside this cgroup."""
-        return ["sh", "-c", 'echo $$ >"$0" && exec "$@"', self.path / "cgroup.procs", *command]
-
-    def limit(self, size: int) -> None:
-        limit, swap = ("limit_in_bytes", "swappiness") if self.is_v1 else ("max", "swap.max")
-        (self.path / f"memory.{limit}").write_text(str(size))
-        if (self.path / f"memory.{swap}").exists():
-            (self.path / f"memory.{swap}").write_text("0")
-
-    def kills(self) -> int:
-        """Processes that the kernel ended because the limit was reached."""
-        events = self.path / ("memory.oom_control" if self.is_v1 else "memory.events")
-        return int(dict(line.split() for line in events.read_text().splitlines()).get("oom_kill", 0))
-
-
-@contextlib.contextmanager
-def limited(mib: int) -> Iterator[Cgroup]:
-    cgroup = Cgroup()
-    with contextlib.ExitStack() as made:
-        try:
-            cgroup.path.mkdir()
-            made.callback(cgroup.path.rmdir)
-            cgroup.limit(mib << 20)
-        except OSError as cause:
-            raise Failure(
-                f"this mode needs a cgroup with a memory limit, and cannot make one ({cause}): "
-                "run it as root outside a container, or by systemd-run --user --scope"
-            ) from cause
-        yield cgroup
 
 
 class Limited(Kvorum1):

@@ -18,7 +18,7 @@ from client import compile_client, java_client
 from disk_cluster import FOUNDERS, NEWCOMER, SENT, DiskCluster, Metrics, evict
 from documents import HALF, PREFIX, Documents, holds
 from machine import Failure, ended, start_client
-from memory import limited
+from cgroups import limited
 from meter import Reading, children_seconds
 from operations_report import BASELINE, KVORUM, Figures
 from report import progress

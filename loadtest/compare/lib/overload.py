@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any
 
 import overload_figures as figures
+from cgroups import throttled
 from features import ROOT, checkout_of
 from features_callers import Build, Workshop
 from fill import fill
@@ -21,7 +22,6 @@ from machine import Failure, Server, Window, free_port
 from overload_generators import Generator, Source, Step, generating
 from report import progress
 from subjects import Etcd, Etcd3, Kvorum3, metric
-from throttle import throttled
 
 JAVA = Source("java", "java", clients=1, callers=128, is_beside_etcd=True)
 SOURCES = (
@@ -116,6 +116,7 @@ class Trial:
         self.store = store
         self.options = store.options
         self.workshop = workshop
+        self.throttles = contextlib.ExitStack()
 
     def cells(self, names: list[str]) -> Iterator[Cell]:
         if not isinstance(self.store, Etcd):
@@ -150,9 +151,14 @@ class Trial:
             # The first calls of a new process are slow, and would lower the capacity. They are made at the nodes' full speed.
             first_calls = FIRST_CALLS_EACH * source.callers
             load.phase(START_SECONDS, callers=source.callers, until=lambda done: figures.total(load.steps, done, "completed") > first_calls)
-            with throttled(self.store.servers, self.options.cpu_percent):
+            with self.throttles:
+                for server in self.store.servers:
+                    self.throttle(server)
                 load.phase(self.options.warmup, callers=source.callers)
                 yield load
+
+    def throttle(self, server: Server) -> None:
+        self.throttles.enter_context(throttled(server.pid, self.options.cpu_percent))
 
     def capacity(self, load: Load, source: Source) -> Cell:
         phase = load.phase(self.options.capacity_seconds, callers=source.callers)
@@ -200,6 +206,7 @@ class Trial:
         # A throttled JVM would take a minute to start.
         store.await_answer(newcomer, lambda: store.ask(f"{store.url_of(NEWCOMER)}/health/ready"))
         store.servers.append(newcomer)
+        self.throttle(newcomer)
 
         def has_joined() -> bool:
             store.ask(f"{store.url_of(NEWCOMER)}/health/serving")
@@ -246,4 +253,4 @@ def beside(load: Load, rate: float, change: Callable[[], None]) -> Cell:
             done.set()
         phase = offering.result()
     load.drain()
-    return {"seconds": len(phase), **figures.of_change(load.steps, phase)}
+    return {"seconds": len(phase), **figures.of_change(load.steps, phase), "steps": load.steps[phase.start : phase.stop]}

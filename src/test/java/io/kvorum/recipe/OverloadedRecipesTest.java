@@ -93,6 +93,14 @@ class OverloadedRecipesTest {
         assertThat(cluster.await(call)).isNotNull();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_key_that_was_read_as_free_is_claimed_while_new_calls_are_shed(boolean isLock) {
+        refusals = number -> number == 0 ? inBurst : number == 1 ? null : shed;
+
+        assertThat(cluster.await(begin(isLock))).isNotNull();
+    }
+
     @Test
     void a_result_is_stored_while_new_calls_are_shed() {
         Promise<String> result = Promise.promise();

@@ -172,6 +172,11 @@ final class CallAttempt implements Outbox.Call, Limiter.Call {
         return ticket != null && ticket.isHeld();
     }
 
+    /** Whether the endpoint is serving, but has more calls than it can. */
+    boolean isInOverload() {
+        return ticket != null && ticket.isInOverload();
+    }
+
     /** Returns whether the call has moved on. In another backlog, it would only lose its place. */
     boolean leaveForEndpointWithRoom() {
         boolean hasRoom = call.routing.untried() > 0
@@ -186,7 +191,7 @@ final class CallAttempt implements Outbox.Call, Limiter.Call {
     }
 
     void giveUpInBacklog() {
-        boolean isShed = ticket.isInOverload();
+        boolean isShed = isInOverload();
         pending.log().waitedTooLong(endpoint, isShed);
         if (isShed) {
             transport.budget().shed();

@@ -22,6 +22,9 @@ final class Limiter {
     private int inFlight;
     private boolean admitsSoon;
 
+    /** When the youngest call that was held began. */
+    private double lastHeldAt = Double.NEGATIVE_INFINITY;
+
     /** One attempt of one call, as the limiter sees it. */
     interface Call {
         KvRequest request();
@@ -57,7 +60,10 @@ final class Limiter {
         return held.isEmpty() && inFlight < limit.get();
     }
 
-    /** In an overload a call needs half of its timeout. At the highest limit no call queues at the node, so a burst may use all. */
+    /**
+     * In an overload a call needs half of its timeout. A burst may use all of its time once no further calls come, because a refusal
+     * would make room for nobody. So it may at the highest limit, where no call queues at the node.
+     */
     private boolean isTooLate(Call call) {
         long now = nowMillis();
         long joinedAt = now - call.elapsedMillis();
@@ -65,7 +71,8 @@ final class Limiter {
         if (limit.isHalved() || backlog.isOverload(joinedAt, now)) {
             return left < call.elapsedMillis() || backlog.isTooLate(joinedAt, left);
         }
-        return limit.get() < limit.max() && backlog.isTooLate(joinedAt, left);
+        boolean areCallsComing = now - lastHeldAt < backlog.latency();
+        return areCallsComing && limit.get() < limit.max() && backlog.isTooLate(joinedAt, left);
     }
 
     private long nowMillis() {
@@ -117,6 +124,7 @@ final class Limiter {
                 call.queueFull();
             } else {
                 held.add(this);
+                lastHeldAt = Math.max(lastHeldAt, (double) (nowMillis() - call.elapsedMillis()));
             }
         }
 

@@ -263,6 +263,10 @@ public final class RetryingCall<T> {
 
     /** A write that has to leave its endpoint takes its turn even before its window has closed, so that no later write overtakes it. */
     private void hedge(CallAttempt attempt, Endpoint target, boolean isBetter) {
+        if (attempt.isInOverload() && !endpoints.isSilent(attempt.endpoint)) {
+            // A hedge would add to the load, and its round would preempt this attempt's.
+            return;
+        }
         Turn turn = payload.canRepeat() && !hasNoTimeForRepeat() ? payload.takeTurn(!isBetter) : Turn.WAIT;
         if (turn == Turn.REPLACED) {
             pending.succeed(payload.resultWithoutResponse());

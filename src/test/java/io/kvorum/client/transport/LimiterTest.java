@@ -194,6 +194,14 @@ class LimiterTest {
         assertThat(calls.get(9_999).tookMillis).isLessThanOrEqualTo(tookMillis);
     }
 
+    @Test
+    void a_burst_that_has_lowered_the_limit_may_still_use_all_of_its_time() {
+        capacity = 2050;
+        offer(100, 1);
+
+        assertThat(count(burst(10_000), Outcome.SERVED)).isEqualTo(10_000);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_burst_outlasts_a_node_that_is_cold_or_frozen_for_three_seconds(boolean isWarm) {
