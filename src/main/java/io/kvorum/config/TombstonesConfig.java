@@ -17,7 +17,7 @@ public record TombstonesConfig(long keepSeconds) {
             0,
             3_153_600_000L,
             "Tombstone retention time; 0 means forever. Retention is shortened when space is low, but tombstones are"
-                    + " always kept until every replica has seen the delete. If a key's replicas differ, the longest time applies.");
+                    + " kept until every replica that is not excluded has seen the delete. If a key's replicas differ, the longest time applies.");
 
     static TombstonesConfig from(Settings settings) {
         return new TombstonesConfig(settings.get(KEEP));
