@@ -64,7 +64,8 @@
     <fastcsv.version>4.4.0</fastcsv.version>
     <commons-io.version>2.22.0</commons-io.version>
     <jna.version>5.18.1</jna.version>
-    <preact.version>10.28.0</preact.version>
+    <!-- Not 10.28.0, which loses rows of a list that changes. -->
+    <preact.version>10.27.2</preact.version>
     <uplot.version>1.6.30</uplot.version>
 
     <junit.version>5.14.5</junit.version>

@@ -5,6 +5,10 @@ updates:
     directory: /
     schedule:
       interval: weekly
+    ignore:
+      # See preact.version in pom.xml.
+      - dependency-name: org.webjars.npm:preact
+        versions: ["[10.28.0]"]
     groups:
       libraries:
         update-types: [minor, patch]
