@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
-import { FOREIGN_HOST, assertAccessible, click, launch, shows, visit } from './browser.mjs';
+import { FOREIGN_HOST, assertAccessible, click, holdUp, launch, shows, visit } from './browser.mjs';
 import { Cluster, eventually, kvorum } from './nodes.mjs';
 
 const cluster = new Cluster('accounts');
@@ -17,6 +17,13 @@ const at = (route, use) => visit(browser, `${cluster.url()}/console/#/${route}`,
 async function signIn(page, token) {
   await page.getByLabel('Token', { exact: true }).fill(token);
   await page.keyboard.press('Enter');
+}
+
+/** A new token that may read and write below secret/, once the node knows it. */
+async function guestToken(name) {
+  const token = kvorum('token', 'create', name, '--read', 'secret/', '--write', 'secret/', '--file', accounts);
+  await eventually(async () => assert.ok((await fetch(`${cluster.url()}/kv/secret%2Fplan`, { headers: { Authorization: `Bearer ${token}` } })).ok));
+  return token;
 }
 
 describe('the console of a cluster with accounts', () => {
@@ -69,11 +76,14 @@ describe('the console of a cluster with accounts', () => {
     await shows(page, /^read-only$/);
     await page.getByRole('button', { name: 'Download' }).waitFor();
     assert.deepEqual(await page.locator('.key-view button').allTextContents(), ['Download']);
+    await page.getByLabel('Prefix').fill('shop/cart');
+    await click(page, 'List');
     await click(page, 'New key');
     await page.getByRole('textbox', { name: 'Name' }).fill('shop/discount');
     await click(page, 'Save');
     await shows(page.getByRole('alert'), /write/);
     await click(page, 'Cancel');
+    await page.goto(`${cluster.url()}/console/#/keys?prefix=shop/`);
     await page.getByRole('link', { name: 'price' }).click();
     await page.getByRole('link', { name: 'Explain this key' }).click();
     await shows(page, 'replica 3');
@@ -82,9 +92,21 @@ describe('the console of a cluster with accounts', () => {
     await shows(page, 'Use a token that has this right');
   }));
 
+  it('offers no write before it knows that the token may make it', () => at('keys?prefix=shop/&key=shop/price', async (page) => {
+    const writes = page.getByRole('button', { name: /^(New key|Edit|Delete|Save)$/ });
+    const letPass = await holdUp(page, /cluster\/explain/);
+    await signIn(page, shop);
+    await page.getByRole('button', { name: 'Download' }).waitFor();
+    assert.deepEqual(await writes.allTextContents(), []);
+    letPass();
+    await shows(page, /^read-only$/);
+    await page.goto(`${cluster.url()}/console/#/keys?prefix=shop/&key=`);
+    await shows(page, 'This token may not write every key of this prefix');
+    assert.deepEqual(await writes.allTextContents(), []);
+  }));
+
   it('hides what a revoked token has shown, and keeps an edit', async () => {
-    const token = kvorum('token', 'create', 'guest', '--read', 'secret/', '--write', 'secret/', '--file', accounts);
-    await eventually(async () => assert.ok((await fetch(`${cluster.url()}/kv/secret%2Fplan`, { headers: { Authorization: `Bearer ${token}` } })).ok));
+    const token = await guestToken('guest');
     await at('keys?prefix=secret/&key=secret/plan', async (page) => {
       await signIn(page, token);
       await click(page, 'Edit');
@@ -95,6 +117,21 @@ describe('the console of a cluster with accounts', () => {
       assert.equal(await page.getByRole('textbox', { name: 'Value' }).inputValue(), 'unsaved');
     });
   });
+
+  for (const [name, route] of Object.entries({ usage: 'usage?prefix=secret/', editor: 'keys?key=secret/plan' })) {
+    it(`hides the ${name} that a revoked token has only looked at`, async () => {
+      const token = await guestToken(name);
+      await at(route, async (page) => {
+        await signIn(page, token);
+        if (name === 'editor') await click(page, 'Edit');
+        const data = page.locator('.bars a, textarea');
+        await data.first().waitFor();
+        kvorum('token', 'revoke', name, '--file', accounts);
+        await shows(page, 'The node refused this token');
+        await eventually(async () => assert.equal(await data.count(), 0));
+      });
+    });
+  }
 
   it('gives a foreign name nothing', () => visit(browser, `http://${FOREIGN_HOST}:${cluster.nodes.node1.port}/console/#/keys?key=secret/plan`, async (page) => {
     await shows(page, 'This connection has no TLS');

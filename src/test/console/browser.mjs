@@ -48,6 +48,14 @@ export function click(scope, name) {
   return scope.getByRole('button', { name, exact: true }).first().click();
 }
 
+/** Holds up the page's requests to these addresses, until the function that this gives is called. */
+export async function holdUp(page, addresses) {
+  let letPass;
+  const held = new Promise((resolve) => { letPass = resolve; });
+  await page.route(addresses, (route) => held.then(() => route.continue()));
+  return letPass;
+}
+
 /** Checks the page as it is now against the rules of WCAG 2.1 AA that a program can check, and that it fits the window's width. */
 export async function assertAccessible(page) {
   await page.evaluate(axe.source);

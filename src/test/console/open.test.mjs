@@ -3,12 +3,14 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { after, before, describe, it } from 'node:test';
-import { FOREIGN_HOST, PHONE, assertAccessible, click, launch, shows, visit } from './browser.mjs';
+import { FOREIGN_HOST, PHONE, assertAccessible, click, holdUp, launch, shows, visit } from './browser.mjs';
 import { behindNginx } from './nginx.mjs';
 import { Cluster, eventually, listening } from './nodes.mjs';
 
 const NODES = ['node1', 'node2', 'node3'];
 const LAPTOP = { viewport: { width: 1366, height: 650 } };
+const SMALL_DESK = { viewport: { width: 1280, height: 800 } };
+const CLIPBOARD = { permissions: ['clipboard-read', 'clipboard-write'] };
 const JSON_TYPE = { type: 'application/json' };
 const MARKUP = '<img src=x onerror="document.title=1"><script>document.title=1</script>&amp;\'"';
 
@@ -25,6 +27,11 @@ async function save(page, text) {
   await valueField(page).fill(text);
   await click(page, 'Save');
   await shows(page, 'Saved.');
+}
+
+async function paste(page, text) {
+  await page.evaluate((copied) => navigator.clipboard.writeText(copied), text);
+  await valueField(page).press('ControlOrMeta+V');
 }
 
 async function assertOnScreen(locator) {
@@ -89,6 +96,32 @@ describe('the console of an open cluster', () => {
     await page.locator('.tasks').waitFor({ state: 'detached' });
   }, PHONE));
 
+  it('shows every held lock when some go as another comes', () => at('keys', {}, async (page) => {
+    const take = (name) => cluster.put(`lock:${name}`, '{"holder":"cron"}', JSON_TYPE);
+    const release = (name) => cluster.send('DELETE', `/kv/lock:${name}`);
+    const showsLocks = (names) => eventually(async () => assert.deepEqual(await page.locator('.locks a').allTextContents(), names));
+    await Promise.all(['a', 'b', 'c'].map(take));
+    await showsLocks(['a', 'b', 'c']);
+    const letPass = await holdUp(page, /prefix=lock/);
+    await Promise.all([release('a'), release('b'), take('d')]);
+    letPass();
+    await showsLocks(['c', 'd']);
+    await Promise.all(['c', 'd'].map(release));
+  }));
+
+  it('draws every change of a list, whichever rows it loses and gains', () => at('api', {}, async (page) => {
+    const wrong = await page.evaluate(async () => {
+      const { h, render } = await import('/console/ui/preact.js');
+      const lists = Array.from({ length: 64 }, (_, bits) => [...'abcdef'].filter((_, index) => bits & (1 << index)));
+      return lists.flatMap((from) => lists.filter((to) => {
+        const list = globalThis.document.createElement('ul');
+        for (const rows of [from, to]) render(rows.map((key) => h('li', { key }, key)), list);
+        return list.textContent !== to.join('');
+      }).map((to) => `${from} to ${to}`));
+    });
+    assert.deepEqual(wrong, []);
+  }));
+
   it('keeps a key and a value full of markup as text', async () => {
     const key = `${MARKUP}/../${MARKUP}?#%`;
     await cluster.put(key, MARKUP, { type: 'text/html' });
@@ -120,6 +153,42 @@ describe('the console of an open cluster', () => {
       await page.getByRole('link', { name: 'report', exact: true }).click();
       await shows(page, /This is a lock, held by shop-2, free in \d+ min/);
     });
+  });
+
+  it('says of a rate limit when it is full again', async () => {
+    await cluster.send('PATCH', '/kv/rate:ada?rate=10&per=10d&cost=3');
+    await at('keys', { key: 'rate:ada' }, (page) => shows(page, 'This is a rate limit, whose bucket is full again in 3 days.'));
+  });
+
+  it('does not pass off the timestamp of a reserved key as the time of its write', () => at('keys', { key: 'stamped' }, async (page) => {
+    await click(page, 'Create it');
+    await click(page, 'Save');
+    await shows(page.locator('.facts'), 'of the last write, or of a later read');
+    assert.deepEqual(await page.locator('dt').allTextContents(), ['Type', 'Timestamp', 'Expires', 'ETag']);
+    await page.getByRole('link', { name: 'Explain this key' }).click();
+    await shows(page.getByRole('region', { name: 'Replica node1' }), 'Timestamp');
+  }));
+
+  it('shows whole names below a prefix that ends within them', async () => {
+    await Promise.all(['user/u4320', 'user/u4321/cart'].map((key) => cluster.put(key, '')));
+    for (const [delimiter, names] of [['/', ['u4321/', 'u4320']], ['', ['user/u4320', 'user/u4321/cart']]]) {
+      await at('keys', { prefix: 'user/u432', delimiter }, async (page) => {
+        await shows(page.locator('.tree'), '0 B');
+        assert.deepEqual(await page.locator('.tree .key-name').allTextContents(), names);
+      });
+    }
+  });
+
+  it('brings the whole editor onto the screen, also with a refusal', async () => {
+    await cluster.put('tall', JSON.stringify(Array.from({ length: 60 }, (_, index) => index)), JSON_TYPE);
+    await at('keys', { key: 'tall' }, async (page) => {
+      await click(page, 'Edit');
+      await assertOnScreen(page.locator('.editor'));
+      await page.getByLabel('Expires after').fill('soon');
+      await page.keyboard.press('Enter');
+      await page.getByRole('alert').waitFor();
+      await assertOnScreen(page.locator('.editor'));
+    }, SMALL_DESK);
   });
 
   it('edits a document without changing its digits, order or expiry', async () => {
@@ -160,6 +229,80 @@ describe('the console of an open cluster', () => {
     assert.equal(await cluster.get('contested'), 'still needed');
   }));
 
+  it('takes over the expiry that somebody else has set, unless the user has changed that field', () => at('keys', { key: 'expiring' }, async (page) => {
+    async function expiryAfterConflict(theirs, query, typed) {
+      await click(page, 'Edit');
+      await valueField(page).fill('mine');
+      if (typed !== undefined) await page.getByLabel('Expires after').fill(typed);
+      await cluster.put('expiring', theirs, { query });
+      await showsValue(page, theirs);
+      await click(page, 'I have seen it, replace that instead');
+      await click(page, 'Save');
+      await showsValue(page, 'mine');
+      return JSON.parse(await cluster.send('GET', '/kv/expiring')).expires?.slice(0, 4);
+    }
+    await cluster.put('expiring', 'lasting');
+    assert.equal(await expiryAfterConflict('set', '&expires=2090-01-01T00:00:00Z'), '2090');
+    assert.equal(await expiryAfterConflict('removed', ''), undefined);
+    assert.equal(await expiryAfterConflict('set again', '&expires=2091-01-01T00:00:00Z'), '2091');
+    assert.equal(await expiryAfterConflict('prolonged', '&expires=2092-01-01T00:00:00Z', ''), undefined);
+  }));
+
+  it('says that pasted line ends would change, and keeps them if asked', () => at('keys', { key: 'pasted' }, async (page) => {
+    await click(page, 'Create it');
+    await paste(page, 'a\r\nb\r\n');
+    await shows(page, 'The pasted CRLF line ends will be saved as LF');
+    await click(page, 'Save all as CRLF');
+    await page.getByText('The pasted').waitFor({ state: 'detached' });
+    await click(page, 'Save');
+    await shows(page, 'Saved.');
+    assert.equal(await cluster.get('pasted'), 'a\r\nb\r\n');
+    await click(page, 'Edit');
+    await paste(page, 'c\r\nd\n');
+    await shows(page, 'The pasted LF line ends will be saved as CRLF');
+    await click(page, 'Save all as LF');
+    await shows(page, 'The pasted CRLF line ends will be saved as LF');
+  }, CLIPBOARD));
+
+  const edits = [
+    ['text/csv', 'a\r\nb\n', 'text', 'c,d'],
+    ['application/x-protobuf', Uint8Array.of(0xff), 'file', 'new'],
+    ['application/ld+json', '{"@id":1}', 'json', '{"@id":2}'],
+  ];
+  for (const [type, stored, format, edited] of edits) {
+    it(`keeps and shows the type ${type} of a value that is saved as ${format}`, async () => {
+      const key = `typed-${format}`;
+      await cluster.put(key, stored, { type });
+      await at('keys', { key }, async (page) => {
+        await click(page, 'Edit');
+        await page.getByLabel('Store as').selectOption(format);
+        if (format === 'file') await page.locator('[type=file]').setInputFiles({ name: 'a.txt', mimeType: 'text/plain', buffer: Buffer.from(edited) });
+        else await valueField(page).fill(edited);
+        await click(page, 'Save');
+        await shows(page, 'Saved.');
+        assert.deepEqual(await storedAs(key), [edited, type]);
+        await click(page, 'Edit');
+        assert.equal(await page.getByLabel('Content type').inputValue(), type);
+      });
+    });
+  }
+
+  it('checks JSON that has a content type, and stores a document once the type is taken out', async () => {
+    await cluster.put('retyped', '1');
+    await at('keys', { key: 'retyped' }, async (page) => {
+      await click(page, 'Edit');
+      await page.getByLabel('Store as').selectOption('json');
+      await valueField(page).fill('[1');
+      await click(page, 'Save');
+      await shows(page.getByRole('alert'), /JSON/);
+      await valueField(page).fill('[1]');
+      await page.getByLabel('Content type').fill('');
+      await click(page, 'Save');
+      await shows(page, 'Saved.');
+    });
+    assert.deepEqual(await storedAs('retyped'), [[1], undefined]);
+  });
+
   it('shows and edits JSON indented and in colour, also when it is stored as text, and keeps its bytes', async () => {
     const stored = `{"a": 1.50, "b": [true, "${'long \\u00fc '.repeat(400)}"]}\n`;
     await cluster.put('coloured', stored);
@@ -179,7 +322,7 @@ describe('the console of an open cluster', () => {
   });
 
   it('stores a JSON file byte for byte', () => at('keys', { key: 'upload' }, async (page) => {
-    await cluster.put('upload', 'old');
+    await cluster.send('PUT', '/kv/upload', { body: '{"value":"old"}' });
     await showsValue(page, 'old');
     for (const text of ['\ufeff{"a": "ü"}\n', '"hi"', '{"half":']) {
       await click(page, 'Edit');
@@ -314,7 +457,7 @@ describe('the console of an open cluster', () => {
     await click(page, 'List');
     await page.getByRole('heading', { name: 'new/t' }).waitFor();
     assert.equal(await valueField(page).inputValue(), 'unsaved');
-    await answer(() => follow('aken'), 'accept');
+    await answer(() => follow('taken'), 'accept');
     await showsValue(page, 'theirs');
   }));
 
@@ -516,6 +659,24 @@ describe('the console of an open cluster', () => {
     await shows(page.getByRole('log'), 'node3 caught up');
     await shows(replica, 'ripe');
   }));
+
+  it('keeps the newest events in its log while the oldest give way', async () => {
+    await cluster.put('busy', 'value', { query: '&w=all' });
+    const explanation = JSON.parse(await cluster.send('GET', '/cluster/explain/busy'));
+    await at('explain', {}, async (page) => {
+      await page.route(/cluster\/explain/, (route) => route.fulfill({ json: explanation }));
+      await page.goto(`${page.url()}key=busy`);
+      await shows(page, 'Nothing has changed yet');
+      const events = [];
+      for (const count of [7, 3, 2]) {
+        const replicas = Array.from({ length: count }, (_, index) => `new${events.length + index}`);
+        explanation.hints = replicas.map((replica) => ({ keeper: 'node1', replica }));
+        events.push(...replicas);
+        await shows(page.getByRole('log'), replicas[0]);
+        assert.deepEqual((await page.getByRole('log').innerText()).match(/new\d+/g), events.slice(-8));
+      }
+    });
+  });
 
   it('says who cannot reach whom', () => at('cluster', {}, async (page) => {
     cluster.admit = async ({ headers }, id) => assert.notDeepEqual([headers['x-kvorum-node'], id], ['node2', 'node3']);

@@ -60,7 +60,7 @@ function Sibling({ sibling: { kind, etag, timestamp, expires, value } }) {
     h(Facts, {
       rows: [
         ['ETag', h('code', null, etag)],
-        ['Written', moment(timestamp)],
+        ['Timestamp', moment(timestamp)],
         kind === 'value' && expires ? ['Expires', ['in ', h(Countdown, { until: expires })]] : null,
       ],
     }),

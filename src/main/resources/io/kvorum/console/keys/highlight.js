@@ -29,14 +29,16 @@ export function Highlighted({ text }) {
 /**
  * A text area cannot colour its text, so for JSON it is transparent and lies over a coloured copy. Undo, selection and screen readers
  * work as in any text area.
- * @param {{text: string, isJson: boolean, readOnly: boolean, onInput: (event: Event) => void}} props
+ * @param {{text: string, isJson: boolean, readOnly: boolean, onInput: (event: Event) => void, pasted: (text: string) => void}} props
  */
-export function ValueField({ text, isJson, readOnly, onInput }) {
+export function ValueField({ text, isJson, readOnly, onInput, pasted }) {
+  const onPaste = (/** @type {ClipboardEvent} */ event) => pasted(event.clipboardData?.getData('text/plain') ?? '');
+  const onDrop = (/** @type {DragEvent} */ event) => pasted(event.dataTransfer?.getData('text/plain') ?? '');
   const isColoured = isJson && text.length <= MOST_COLOURED;
   return h('div', null,
     h('label', { for: 'value' }, 'Value'),
     h('div', { class: isColoured ? 'highlighted' : '' },
       // Without the added line feed, the copy would lack an empty last line.
       isColoured && h('pre', { 'aria-hidden': true }, h(Highlighted, { text }), '\n'),
-      h('textarea', { id: 'value', rows: 9, value: text, readOnly, onInput, ...VERBATIM })));
+      h('textarea', { id: 'value', rows: 9, value: text, readOnly, onInput, onPaste, onDrop, ...VERBATIM })));
 }

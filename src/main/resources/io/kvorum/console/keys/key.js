@@ -6,6 +6,7 @@ import { h, useEffect, useRef, useState } from '../ui/preact.js';
 import { href } from '../ui/route.js';
 import { Deletion, Editor } from './editor.js';
 import { lockState } from './locks.js';
+import { rateLimitState } from './rate-limit.js';
 import { ABSENT, inspect, read } from './store.js';
 import { Value, describe, download } from './value.js';
 
@@ -20,7 +21,7 @@ export function KeyView({ name }) {
   const { data: current, problem, refresh } = usePolled((signal) => read(name, signal), live ? null : WITHOUT_WATCH_MS, []);
   const [form, setForm] = useState(/** @type {{kind: 'edit' | 'delete', from?: Version} | null} */ (null));
   const [outcome, setOutcome] = useState(/** @type {Outcome | null} */ (null));
-  // An open form keeps its text while a refused token hides the value.
+  // An edited form keeps its text while a refused token hides the value.
   const lastRead = useRef(ABSENT);
   if (current) lastRead.current = current;
   const heading = useRef(/** @type {HTMLHeadingElement | null} */ (null));
@@ -42,9 +43,10 @@ export function KeyView({ name }) {
   const versions = current?.versions ?? [];
   const hasOneValue = versions.length === 1;
   const { data: inspected } = usePolled((signal) => inspect(name, signal), null, [hasOneValue, form]);
-  const mayReserve = versions.length <= 1 && !(hasOneValue && inspected?.reserved);
+  const reserved = hasOneValue && Boolean(inspected?.reserved);
+  const mayReserve = versions.length <= 1 && !reserved;
   const isReadOnly = inspected?.writable === false;
-  const edit = form || isReadOnly ? null : (/** @type {Version | undefined} */ from) => open({ kind: 'edit', from });
+  const edit = form || !inspected?.writable ? null : (/** @type {Version | undefined} */ from) => open({ kind: 'edit', from });
   return h('section', { class: 'card key-view' },
     h('div', { class: 'card-head' },
       h('h2', { ref: heading, tabindex: -1 }, h(KeyName, { text: name })),
@@ -59,24 +61,26 @@ export function KeyView({ name }) {
     versions.length > 1 && h(Notice, { tone: 'warn' },
       `${versions.length} siblings: these writes did not see each other, so all are kept. Merge them by editing one. What you save replaces them all.`),
     h('div', { class: versions.length > 1 ? 'siblings' : '' },
-      versions.map((version) => h(VersionView, { name, version, etag: current?.etag, edit, remove: hasOneValue && (() => open({ kind: 'delete' })) }))),
+      versions.map((version) => h(VersionView, { name, version, etag: current?.etag, reserved, edit, remove: hasOneValue && (() => open({ kind: 'delete' })) }))),
     current && edit && versions.length === 0 && h('div', { class: 'row' }, h('button', { class: 'primary', onClick: () => edit(undefined) }, 'Create it')),
     edit && versions.length > 1 && h('div', { class: 'row' }, h('button', { onClick: () => open({ kind: 'delete' }) }, 'Delete all')),
-    form?.kind === 'edit' && h(Editor, { name, current: lastRead.current, mayReserve, refresh, close, from: form.from }),
-    current && form?.kind === 'delete' && h(Deletion, { name, current, mayReserve, refresh, close }));
+    form?.kind === 'edit' && h(Editor, { name, withheld: !current || !inspected?.writable, current: lastRead.current, mayReserve, refresh, close, from: form.from }),
+    current && inspected?.writable && form?.kind === 'delete' && h(Deletion, { name, current, mayReserve, refresh, close }));
 }
 
-/** @param {{name: string, version: Version, etag?: string | null, edit: ((from: Version) => void) | null, remove: (() => void) | false}} props */
-function VersionView({ name, version, etag, edit, remove }) {
+/** @param {{name: string, version: Version, etag?: string | null, reserved: boolean, edit: ((from: Version) => void) | null, remove: (() => void) | false}} props */
+function VersionView({ name, version, etag, reserved, edit, remove }) {
   const lock = version.kind === 'json' && lockState(name, JSON.parse(version.text), version.expires);
+  const rateLimit = rateLimitState(version.text);
   const isValue = version.kind !== 'tombstone';
   return h('div', { class: 'version' },
     lock && h(Notice, { tone: 'plain' }, 'This is a lock, ', lock, '. Its holder notices a change only at its next renewal.'),
+    rateLimit && h(Notice, { tone: 'plain' }, 'This is a rate limit, ', rateLimit, '.'),
     h(Value, { version }),
     h(Facts, {
       rows: [
         isValue && ['Type', describe(version)],
-        ['Written', moment(version.timestamp)],
+        ['Timestamp', [moment(version.timestamp), reserved && h('small', null, ' of the last write, or of a later read, as after a restart')]],
         isValue && ['Expires', version.expires ? [h('div', null, version.expires), 'in ', h(Countdown, { until: version.expires })] : 'never'],
         etag ? ['ETag', h('code', null, etag)] : null,
       ],

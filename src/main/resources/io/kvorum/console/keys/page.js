@@ -1,9 +1,11 @@
+import { usePolled } from '../ui/live.js';
 import { AddressField, Card, VERBATIM, fieldOf } from '../ui/parts.js';
 import { h } from '../ui/preact.js';
 import { href } from '../ui/route.js';
 import { KeyView } from './key.js';
 import { Locks } from './locks.js';
 import { NewKey } from './new-key.js';
+import { mayWriteBelow } from './store.js';
 import { Tree } from './tree.js';
 
 const DELIMITERS = ['/', ':', '.', ''];
@@ -16,6 +18,8 @@ export function KeysPage({ query }) {
   // No key is empty, so `key=` is free to stand for one that has no name yet.
   const isNew = query.get('key') === '';
   const link = (/** @type {Record<string, string>} */ change) => href('keys', { ...Object.fromEntries(query), ...change });
+  const { data: rights } = usePolled(async (signal) => ({ prefix, writable: await mayWriteBelow(prefix, signal) }), null, [prefix]);
+  const writable = rights?.prefix === prefix ? rights.writable : null;
 
   /** @param {string} field */
   const goBy = (field) => (/** @type {Event} */ event) => {
@@ -33,7 +37,7 @@ export function KeysPage({ query }) {
   }
 
   return [
-    h('div', { class: 'card-head' }, h('h1', null, 'Keys'), h('button', { class: 'primary', onClick: () => open('') }, 'New key')),
+    h('div', { class: 'card-head' }, h('h1', null, 'Keys'), writable && h('button', { class: 'primary', onClick: () => open('') }, 'New key')),
     h('div', { class: 'columns tree-first' },
       h('form', { class: 'row', onSubmit: goBy('prefix') },
         h('label', { class: 'grow' }, 'Prefix', h(AddressField, { id: 'prefix', text: prefix, placeholder: 'all keys' })),
@@ -46,7 +50,7 @@ export function KeysPage({ query }) {
         h('button', null, 'Open'))),
     h('div', { class: 'columns tree-first', onKeyDown: backToTree },
       h('div', { class: 'stack beside' }, h(Tree, { key: `${delimiter} ${prefix}`, prefix, delimiter, selected, link }), h(Locks, { link })),
-      isNew && h(NewKey, { prefix, open }),
+      isNew && h(NewKey, { prefix, writable, open }),
       selected && h(KeyView, { key: selected, name: selected }),
       !isNew && !selected && h(Card, { title: 'No key is open' },
         h('p', { class: 'muted' }, 'Choose a key to see its value. The arrow keys move in the tree, Enter opens a key, and Escape leads back.'))),

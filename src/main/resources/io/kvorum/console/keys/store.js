@@ -65,6 +65,20 @@ export async function inspect(key, signal) {
 }
 
 /**
+ * Whether the token may write every key of a prefix. The node tells that only of single keys, so this asks about one that no right names.
+ * @param {string} prefix
+ * @param {AbortSignal} signal
+ */
+export async function mayWriteBelow(prefix, signal) {
+  try {
+    return (await inspect(`${prefix} `, signal)).writable;
+  } catch (problem) {
+    if (problem instanceof Problem && problem.code === 'forbidden') return false;
+    throw problem;
+  }
+}
+
+/**
  * Sends a write under the condition that the key is still as it was read. A cluster that keeps siblings has no conditions. There the
  * context of the read does the same job: what somebody else wrote meanwhile stays as a sibling.
  * @param {import('../node/request.js').Target} target

@@ -120,8 +120,19 @@ function isEmpty({ keys, prefixes = [], next }) {
 /** @param {{prefix: string}} props */
 function Empty({ prefix }) {
   return prefix
-    ? h('p', { class: 'muted' }, 'No key begins with this. Try a shorter prefix, or choose New key.')
-    : [h('p', { class: 'muted' }, 'There are no keys yet. Choose New key, or run'), h(Command, null, 'kvorum put hello world')];
+    ? h('p', { class: 'muted' }, 'No key begins with this. Try a shorter prefix.')
+    : [h('p', { class: 'muted' }, 'There are no keys yet. To store one, run'), h(Command, null, 'kvorum put hello world')];
+}
+
+/**
+ * The name of a key or a directory, without the directories of the prefix. A prefix that ends within a name does not shorten it.
+ * @param {string} prefix
+ * @param {string} path
+ * @param {string} delimiter
+ */
+function nameBelow(prefix, path, delimiter) {
+  const start = delimiter && prefix.includes(delimiter) ? prefix.lastIndexOf(delimiter) + delimiter.length : 0;
+  return path.slice(start) || path;
 }
 
 /** @param {{path: string[], shared: Shared}} props */
@@ -131,7 +142,7 @@ function Folder({ path, shared }) {
   useEffect(() => { if (shared.selected.startsWith(prefix)) setOpen(true); }, [shared.selected]);
   useEffect(() => { if (open) shared.opened(path); }, [open]);
   return h('li', null,
-    h('button', { class: 'entry folder', 'aria-expanded': open, onClick: () => setOpen(!open) }, h(KeyName, { text: prefix.slice(parent.length) })),
+    h('button', { class: 'entry folder', 'aria-expanded': open, onClick: () => setOpen(!open) }, h(KeyName, { text: nameBelow(parent, prefix, shared.delimiter) })),
     open && h('div', { class: 'below' }, h(Directory, { path, shared })));
 }
 
@@ -139,7 +150,7 @@ function Folder({ path, shared }) {
 function Leaf({ entry: { key, bytes: size, expires }, prefix, shared }) {
   return h('li', null,
     h('a', { class: 'entry', href: shared.link({ key }), 'aria-current': key === shared.selected },
-      h(KeyName, { text: key.slice(prefix.length) || key }), ' ',
+      h(KeyName, { text: nameBelow(prefix, key, shared.delimiter) }), ' ',
       expires && h(Badge, { tone: 'plain' }, 'expires in ', h(Countdown, { until: expires })), ' ',
       h('small', null, bytes(size))));
 }

@@ -54,14 +54,15 @@ function pause(millis) {
 
 /**
  * Loads something again and again, one request at a time. The last answer stays when a request fails, unless the token may no longer
- * see it. A refusal that would only be repeated ends the polling, so that the console does not fill the audit trail.
+ * see it, or is gone. A refusal that would only be repeated ends the polling, so that the console does not fill the audit trail.
  * @template T
  * @param {(signal: AbortSignal) => Promise<T>} load
  * @param {number | null} everyMs null loads again only at `refresh`
  * @param {unknown[]} dependencies of `load`
  */
 export function usePolled(load, everyMs, dependencies) {
-  const [state, setState] = useState({ data: /** @type {T | null} */ (null), problem: /** @type {Problem | null} */ (null) });
+  const { token } = useSession();
+  const [state, setState] = useState({ token, data: /** @type {T | null} */ (null), problem: /** @type {Problem | null} */ (null) });
   const control = useMemo(() => ({ everyMs, wake: () => {} }), []);
   control.everyMs = everyMs;
 
@@ -72,11 +73,11 @@ export function usePolled(load, everyMs, dependencies) {
       let waitMs = control.everyMs;
       try {
         const data = await load(signal);
-        if (!signal.aborted) setState({ data, problem: null });
+        if (!signal.aborted) setState({ token, data, problem: null });
       } catch (problem) {
         if (signal.aborted) return;
         if (!(problem instanceof Problem)) throw problem;
-        setState(({ data }) => ({ data: DENIALS.includes(problem.code) ? null : data, problem }));
+        setState((last) => ({ ...last, data: DENIALS.includes(problem.code) ? null : last.data, problem }));
         waitMs = problem.retryable ? RETRY_MS : null;
       }
       await Promise.all([pause(LEAST_PAUSE_MS), waitMs === null ? woken : Promise.race([woken, pause(waitMs)])]);
@@ -85,7 +86,7 @@ export function usePolled(load, everyMs, dependencies) {
 
   useWhileVisible(poll, dependencies);
   useEffect(() => { if (state.data !== null) control.wake(); }, [everyMs]);
-  return { ...state, refresh: () => control.wake() };
+  return { data: state.token === token ? state.data : null, problem: state.problem, refresh: () => control.wake() };
 }
 
 /**

@@ -18,7 +18,7 @@ const NEARLY_FULL = 0.9;
 export function UsagePage({ query }) {
   const prefix = query.get('prefix') ?? '';
   const [scans, setScans] = useState(0);
-  const { signIns } = useSession();
+  const { signIns, token } = useSession();
 
   /** @param {Event} event */
   function submit(event) {
@@ -35,7 +35,8 @@ export function UsagePage({ query }) {
         h('label', { class: 'grow' }, 'Prefix', h(AddressField, { id: 'prefix', text: prefix, placeholder: 'all keys' })),
         h('button', { class: 'primary' }, 'Scan'))),
     h(Quotas, { prefix }),
-    h(Scan, { key: `${signIns} ${scans} ${prefix}`, prefix }),
+    // What a token has scanned goes with it.
+    h(Scan, { key: `${signIns} ${Boolean(token)} ${scans} ${prefix}`, prefix }),
   ];
 }
 
