@@ -50,7 +50,7 @@ try {
   await cluster.put(key, '["apple"]', { ...JSON_TYPE, id, query: '&w=all' });
   const release = cluster.hold('/internal/replicate', ['node3']);
   await cluster.put(key, '["apple","pear"]', { ...JSON_TYPE, id });
-  await take('explain', `explain?key=${key}`, (page) => Promise.all([shows(page, 'latest:'), shows(page, 'no replica')]), { viewport: { width: 1200, height: 956 } });
+  await take('explain', `explain?key=${key}`, (page) => Promise.all([shows(page, 'latest:'), shows(page, 'no replica')]), { viewport: { width: 1200, height: 1060 } });
   release();
 
   const loaded = load();
