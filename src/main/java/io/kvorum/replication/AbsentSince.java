@@ -51,15 +51,13 @@ final class AbsentSince {
 
     /**
      * Gives the put a context that covers the state, and whose timestamp the put takes. That is never before {@code absentSince}, so that
-     * a retry recognizes the put, and a restore's timestamps never fall.
+     * a retry recognizes the put, and a restore's timestamps never fall. It is the last of its millisecond, by which a resumed restore
+     * tells its predecessor's values from equal ones that applications wrote.
      */
     static WriteRequest backdated(WriteRequest put, Versioned current, long nowMillis, Retention retention) {
-        HybridTimestamp notInFuture =
-                HybridTimestamp.ofMillis(Math.min(since(put).millis(), nowMillis));
-        HybridTimestamp timestamp = HybridTimestamp.ofMillis(Math.max(0, nowMillis - retention.maxSkewMillis()))
-                .max(notInFuture)
-                .max(current.maxTimestamp())
-                .next();
+        long notInFuture = Math.min(since(put).millis(), nowMillis);
+        HybridTimestamp timestamp = HybridTimestamp.lastOf(Math.max(notInFuture, nowMillis - retention.maxSkewMillis()))
+                .max(current.maxTimestamp().next());
         return put.withOptions(
                 put.options().with(RequestFields.CONTEXT, new ContextToken(current.context(), timestamp)));
     }

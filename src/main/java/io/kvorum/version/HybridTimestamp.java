@@ -33,6 +33,11 @@ public record HybridTimestamp(long packed) implements Comparable<HybridTimestamp
         return of(millis, 0);
     }
 
+    /** The last timestamp of a millisecond. A clock reaches it only by counting 65,535 events within that millisecond. */
+    public static HybridTimestamp lastOf(long millis) {
+        return of(millis, LOGICAL_MASK);
+    }
+
     /**
      * A timestamp from its parts.
      *

@@ -272,8 +272,9 @@ public final class RestoreCommand extends ClientCommand {
         }
         try (Input input = Input.open(source, console())) {
             BackupReader backup = new BackupReader(input.stream(), scope);
-            RestoredEntries restored =
-                    restore.compare(backup, scope, new SystemClock(), passes.follow(backup, restore), key -> {
+            long createdMillis = backup.header().createdMillis();
+            RestoredEntries restored = restore.compare(
+                    backup, createdMillis, scope, new SystemClock(), passes.follow(backup, restore), key -> {
                         if (!acceptsOtherData) {
                             throw notEmpty(
                                     "The cluster has a value that is not in this backup, at the key "

@@ -2,13 +2,15 @@ package io.kvorum.cli.backupfile;
 
 import io.kvorum.cli.backupfile.BackupReader.DamagedException;
 import io.kvorum.cli.entry.RawJson;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.Objects;
 
 /**
  * The first line of a backup. Older commands ignore unknown fields in it.
  *
  * @param digest stored as the format version
- * @param created when the backup began, for display
+ * @param created when the backup began, by the command's clock
  * @param prefix the prefix of all its keys; empty for a backup of the whole cluster
  */
 public record BackupHeader(BackupDigest.Kind digest, String created, String prefix, Origin origin) {
@@ -34,6 +36,15 @@ public record BackupHeader(BackupDigest.Kind digest, String created, String pref
             }
         }
         throw new DamagedException("the backup was written by a newer version of kvorum. Upgrade to read it");
+    }
+
+    /** {@link #created} in milliseconds since 1970, or {@link Long#MAX_VALUE} if it is unreadable. */
+    public long createdMillis() {
+        try {
+            return Instant.parse(String.valueOf(created)).toEpochMilli();
+        } catch (DateTimeParseException | ArithmeticException unreadable) {
+            return Long.MAX_VALUE;
+        }
     }
 
     /** Whether both backups are known to cover the same cluster and prefix. */

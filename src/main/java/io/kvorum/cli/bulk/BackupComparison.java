@@ -7,6 +7,7 @@ import io.kvorum.cli.entry.Pace;
 import io.kvorum.cli.entry.Sink;
 import io.kvorum.json.fast.Utf8;
 import io.kvorum.port.Clock;
+import io.kvorum.version.HybridTimestamp;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
@@ -16,6 +17,7 @@ final class BackupComparison implements Sink {
     private static final int ENTRIES_PER_STEP = 1_000;
 
     private final Items backup;
+    private final long createdMillis;
     private final Clock clock;
     private final Pace pace;
     private final Consumer<String> otherData;
@@ -24,12 +26,14 @@ final class BackupComparison implements Sink {
     /** The backup's first entry that is not before the cluster's current key; null at the start and the end. */
     private Item.Entry current;
 
+    private long firstRestoredMillis = Long.MAX_VALUE;
     private long entries;
     private long unreportedBytes;
 
     /** @param otherData receives each key that has a value which the backup lacks */
-    BackupComparison(Items backup, Clock clock, Pace pace, Consumer<String> otherData) {
+    BackupComparison(Items backup, long createdMillis, Clock clock, Pace pace, Consumer<String> otherData) {
         this.backup = backup;
+        this.createdMillis = createdMillis;
         this.clock = clock;
         this.pace = pace;
         this.otherData = otherData;
@@ -37,6 +41,11 @@ final class BackupComparison implements Sink {
 
     RestoredEntries restored() {
         return restored;
+    }
+
+    /** When an earlier run wrote its first value that is still there; {@link Long#MAX_VALUE} if there is none. */
+    long firstRestoredMillis() {
+        return firstRestoredMillis;
     }
 
     @Override
@@ -50,7 +59,19 @@ final class BackupComparison implements Sink {
         if (saved == null || !saved.puts().containsAll(held.puts())) {
             otherData.accept(held.key());
         } else if (isComplete(held, saved)) {
-            restored.add(saved, EntryForm.newestTimestamp(json));
+            String timestamp = EntryForm.newestTimestamp(json);
+            restored.add(saved, timestamp);
+            noteIfRestored(HybridTimestamp.parse(timestamp));
+        }
+    }
+
+    /**
+     * An equal value may be the original, or an application may have written it again. Only a restore's puts take the last timestamp of a
+     * millisecond. Those from before this backup belong to the restore of another one.
+     */
+    private void noteIfRestored(HybridTimestamp written) {
+        if (written.millis() >= createdMillis && written.equals(HybridTimestamp.lastOf(written.millis()))) {
+            firstRestoredMillis = Math.min(firstRestoredMillis, written.millis());
         }
     }
 

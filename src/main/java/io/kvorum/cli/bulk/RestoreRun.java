@@ -24,6 +24,7 @@ import java.util.function.Supplier;
  *   <li>That run first settles the writes that may lack a quorum, and only then writes what is missing. Otherwise a second
  *       interruption would hide them behind newer writes.
  *   <li>Only {@link Mode#OVERWRITE} replaces the value of a key that the comparison found restored.
+ *   <li>A resumed restore began when the interrupted one did, so it undoes no delete since then.
  * </ol>
  */
 public final class RestoreRun {
@@ -33,6 +34,7 @@ public final class RestoreRun {
     private final Patience patience;
     private final Origin target;
     private LongSupplier unfinished = () -> 0;
+    private long firstRestoredMillis = Long.MAX_VALUE;
 
     /** @param identity fetches the cluster's identity. The constructor makes the first call */
     public RestoreRun(Cluster cluster, Supplier<Origin> identity, Report report) {
@@ -50,12 +52,15 @@ public final class RestoreRun {
     /**
      * Finds the entries of a backup that the cluster already holds. Writes nothing.
      *
+     * @param createdMillis when the backup began
      * @param otherData receives each key with the prefix that has a value which the backup lacks
      */
-    public RestoredEntries compare(Items backup, String prefix, Clock clock, Pace pace, Consumer<String> otherData)
+    public RestoredEntries compare(
+            Items backup, long createdMillis, String prefix, Clock clock, Pace pace, Consumer<String> otherData)
             throws IOException {
-        BackupComparison comparison = new BackupComparison(backup, clock, pace, otherData);
+        BackupComparison comparison = new BackupComparison(backup, createdMillis, clock, pace, otherData);
         new ExportRun(cluster, Report.IGNORED, patience).run(prefix, null, comparison);
+        firstRestoredMillis = comparison.firstRestoredMillis();
         return comparison.restored();
     }
 
@@ -127,7 +132,7 @@ public final class RestoreRun {
 
         @Override
         public long beganMillis() {
-            return any.beganMillis();
+            return Math.min(firstRestoredMillis, any.beganMillis());
         }
 
         @Override

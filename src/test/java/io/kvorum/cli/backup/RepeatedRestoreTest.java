@@ -54,8 +54,12 @@ class RepeatedRestoreTest extends CliTest {
     }
 
     private void save(List<String> entries) throws IOException {
+        save("2020-12-24T02:00:00Z", entries);
+    }
+
+    private void save(String created, List<String> entries) throws IOException {
         try (OutputStream out = Files.newOutputStream(Path.of(backup))) {
-            BackupWriter writer = new BackupWriter(out, new BackupHeader("2030-12-24T02:00:00Z", "", Origin.UNKNOWN));
+            BackupWriter writer = new BackupWriter(out, new BackupHeader(created, "", Origin.UNKNOWN));
             for (String entry : entries) {
                 writer.entry(entry);
             }
@@ -150,6 +154,42 @@ class RepeatedRestoreTest extends CliTest {
                 .isEqualTo("restored 2 keys, kept 1 already in the cluster, skipped 2 deleted during the restore\n");
         assertThat(Http.get(nodes.url("node1", "/internal/fetch/missing")).body())
                 .doesNotContain("promised");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"lww,false", "lww,true", "siblings,false"})
+    @Tag("medium")
+    void resuming_revives_no_key_that_was_deleted_since_the_interrupted_run_began(String conflicts, boolean missingOnly)
+            throws IOException {
+        nodes.with("conflicts=" + conflicts).start(1);
+        List<String> keys = List.of("code:idle", "code:used", "deleted-before", "missing");
+        save(keys.stream().map(key -> entry(key, "old")).toList());
+        put("deleted-before", "older");
+        delete("deleted-before");
+        kvorum("restore", backup, "--prefix", "code:").succeeded();
+        delete("code:used");
+
+        Outcome resumed = kvorum("restore", backup, "--resume", "--missing-only=" + missingOnly);
+
+        assertThat(keys).flatMap(this::values).containsExactly("old", "null", "old", "old");
+        assertThat(resumed.out()).contains("skipped 1 deleted during the restore");
+    }
+
+    @Test
+    void resuming_undoes_a_delete_if_applications_or_an_older_backup_wrote_the_equal_values() throws IOException {
+        nodes.start(1);
+        List<String> entries = List.of(entry("deleted", "old"), entry("kept", "old"));
+        save(entries);
+        put("kept", "old");
+        put("deleted", "old");
+        delete("deleted");
+        kvorum("restore", backup, "--missing-only", "--resume");
+        assertThat(values("deleted")).containsExactly("old");
+
+        save("2120-12-24T02:00:00Z", entries);
+        delete("kept");
+        kvorum("restore", backup, "--missing-only", "--resume");
+        assertThat(values("kept")).containsExactly("old");
     }
 
     @Test

@@ -174,8 +174,8 @@ class RestoreRunTest {
     /** Compares the first keys of the backup with the cluster, and writes those that are missing, different or in doubt. */
     private ImportRun restore(RestoreRun run, int keys) {
         try {
-            RestoredEntries restored =
-                    run.compare(backup(keys), "", new ManualClock(), Pace.UNLIMITED, conflictingKeys::add);
+            RestoredEntries restored = run.compare(
+                    backup(keys), START_MILLIS, "", new ManualClock(), Pace.UNLIMITED, conflictingKeys::add);
             return run.write(backup(keys), restored, mode, new ManualClock(), bytes -> rateLimitedBytes += bytes);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
