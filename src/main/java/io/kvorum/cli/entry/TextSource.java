@@ -6,15 +6,12 @@ import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.util.HexFormat;
 import java.util.zip.GZIPInputStream;
 import org.apache.commons.io.ByteOrderMark;
 import org.apache.commons.io.Charsets;
 import org.apache.commons.io.input.BOMInputStream;
-import org.apache.commons.io.input.ProxyInputStream;
 import org.apache.commons.io.input.ReaderInputStream;
 
 /**
@@ -22,33 +19,22 @@ import org.apache.commons.io.input.ReaderInputStream;
  * guess would store the wrong characters.
  */
 public final class TextSource {
-    private static final String NOT_UTF_8 =
-            "the text is not valid UTF-8. Save the file as UTF-8. If all of it is in another encoding, specify that, for"
-                    + " example --encoding windows-1252";
-
     private static final int BUFFER_BYTES = 1 << 16;
 
     private TextSource() {}
 
     /**
-     * Returns the text as valid UTF-8. A read fails at a byte that the encoding does not allow.
+     * Returns the text as valid UTF-8. A read fails at a byte that the encoding does not allow, and names its line.
      *
      * @param encoding that of a text without a mark; null for UTF-8
      */
     public static BufferedInputStream utf8(InputStream in, Charset encoding) throws IOException {
         BOMInputStream text = withoutMark(in);
         Charset charset = Charsets.toCharset(text.getBOMCharsetName(), Charsets.toCharset(encoding, UTF_8));
-        InputStream recoded = ReaderInputStream.builder()
-                .setReader(new InputStreamReader(text, charset.newDecoder()))
+        return new BufferedInputStream(ReaderInputStream.builder()
+                .setReader(new StrictReader(text, charset))
                 .setCharset(UTF_8)
-                .get();
-        return new BufferedInputStream(new ProxyInputStream(recoded) {
-            @Override
-            protected void handleIOException(IOException e) throws IOException {
-                String reason = charset.equals(UTF_8) ? NOT_UTF_8 : "the file is not valid " + charset + " text";
-                throw e instanceof CharacterCodingException ? new IOException(reason, e) : e;
-            }
-        });
+                .get());
     }
 
     /** Opens a file that Kvorum wrote. Its bytes stay as they are, so that a damaged line can be named, unless a shell has recoded it. */

@@ -11,6 +11,7 @@ import io.kvorum.cli.format.CsvOptions.Column;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -19,6 +20,7 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The files that people bring, and what is understood of them. */
@@ -112,6 +114,39 @@ class FormatsTest {
             zip.write(file.getBytes(UTF_8));
         }
         assertThat(read(zipped.toByteArray())).as("gzip").isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "'key,value\n' | 'k,%s\n'",
+                "'key,value\r\n' | 'k,%s\r\n'",
+                "'key,value\r' | 'k,%s\r'",
+                "'\n' | '{\"key\":\"k\",\"value\":\"%s\"}\n'",
+                "'[\n' | '{\"key\":\"k\",\"value\":\"%s\"},\n'",
+                "'{\n' | '\"k\":\"%s\",\n'"
+            })
+    void an_invalid_byte_is_named_by_its_line(String header, String row) {
+        // The emoji ends with the character that marks invalid bytes, and U+FFFD is valid text too.
+        String valid = row.formatted("Zürich \uD83C\uDFFF \uFFFD");
+        for (int rows : new int[] {1, 5_000}) {
+            ByteArrayOutputStream file = new ByteArrayOutputStream();
+            file.writeBytes((header + valid.repeat(rows)).getBytes(UTF_8));
+            file.writeBytes(row.formatted("Besançon").getBytes(WINDOWS_1252));
+            file.writeBytes(valid.getBytes(UTF_8));
+
+            assertThatThrownBy(() -> read(file.toByteArray()))
+                    .hasMessageStartingWith("line " + (rows + 2) + " is not valid UTF-8");
+        }
+    }
+
+    @Test
+    void a_byte_that_the_named_encoding_lacks_is_named_by_its_line() {
+        byte[] file = "key,value\na,1\nb,\u0081\n".getBytes(StandardCharsets.ISO_8859_1);
+
+        assertThatThrownBy(() -> Imports.read(file, encoded(WINDOWS_1252)))
+                .hasMessageStartingWith("line 3 is not valid windows-1252");
     }
 
     @Test
