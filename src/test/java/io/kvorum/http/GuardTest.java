@@ -42,11 +42,17 @@ class GuardTest {
                             "kv.example.com",
                             "kv.EXAMPLE.com.:8080",
                             "localhost:1",
+                            "a.Kvorum.LOCALHOST.:1",
                             "10.1.2.3",
                             "[::1]:80",
                             "node1.internal"))
                     .allMatch(host -> under(api, host, "/internal/ping") == 200);
-            assertThat(List.of("evil.example", "kv.example.com.evil.example", "127.0.0.1.evil.example"))
+            assertThat(List.of(
+                            "evil.example",
+                            "kv.example.com.evil.example",
+                            "127.0.0.1.evil.example",
+                            "a.localhost.example",
+                            "notlocalhost"))
                     .allMatch(host -> under(api, host, "/internal/ping") == 403 && under(api, host, "/kv/k") == 403);
             assertThat(under(api, "balancer.example", "/health/ready")).isEqualTo(200);
         }
@@ -59,7 +65,7 @@ class GuardTest {
                     .allMatch(path -> under(api, "localhost.page.example:8080", path) == 403);
             assertThat(under(api, "localhost.page.example:8080", "/health/ready"))
                     .isEqualTo(200);
-            assertThat(List.of("localhost:8080", "127.0.0.1:8080", "[::1]:8080"))
+            assertThat(List.of("localhost:8080", "kvorum.localhost:8080", "127.0.0.1:8080", "[::1]:8080"))
                     .allMatch(host -> under(api, host, "/internal/ping") == 200);
         }
     }

@@ -68,7 +68,8 @@ public final class BrowserPolicy {
 
     /**
      * Refuses a foreign host name, to prevent DNS rebinding. A browser treats a page whose host name has been pointed at
-     * this node as one of the node's own pages, and only the name gives it away. An IP address cannot be rebound.
+     * this node as one of the node's own pages, and only the name gives it away. An IP address cannot be rebound,
+     * nor can a name under {@code .localhost}, which RFC 6761 reserves for loopback.
      *
      * <p>Without {@code http.hosts}, only a node that loopback alone protects checks the name. Other nodes cannot know
      * the names of the services and load balancers in front of them.
@@ -104,6 +105,7 @@ public final class BrowserPolicy {
         String host = request.authority().host();
         String name = normalizeHost(host);
         return !hosts.contains(name)
+                && !name.endsWith(".localhost")
                 && !NetUtil.isValidIpV4Address(host)
                 && !NetUtil.isValidIpV6Address(host)
                 && !isInMemberList(name);
