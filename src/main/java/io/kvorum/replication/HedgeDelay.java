@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * @see <a href="https://research.google/pubs/the-tail-at-scale/">Dean and Barroso, The Tail at Scale: hedged
  *     requests</a>
  */
-final class HedgeDelay {
+public final class HedgeDelay {
     /** The number of recent response times that the percentile is computed from. */
     private static final int WINDOW_SIZE = 256;
 
@@ -77,12 +77,12 @@ final class HedgeDelay {
      * Like {@link #delayMillis()}, but returns the guess until there are enough samples. A node may serve only a few
      * lists while it runs.
      */
-    long delayMillis(long guessMillis) {
+    public long delayMillis(long guessMillis) {
         return delayMillis == Long.MAX_VALUE ? guessMillis : delayMillis;
     }
 
     /** Records how long a replica took to respond. */
-    void responded(String node, long nanos) {
+    public void responded(String node, long nanos) {
         if (TimeUnit.NANOSECONDS.toMillis(nanos) >= delayMillis) {
             recordLate(node);
         } else if (!lateInARow.isEmpty()) {
@@ -122,7 +122,7 @@ final class HedgeDelay {
     }
 
     /** Records that a replica has not responded within the delay. */
-    void recordLate(String node) {
+    public void recordLate(String node) {
         lateInARow.merge(node, 1, Integer::sum);
     }
 

@@ -29,7 +29,7 @@ public record KeysResponse(ListedPage page, RingMembers among, KeyRanges ranges,
     }
 
     /** The key ranges for which the given node's page counts toward a quorum. */
-    KeyRanges counted(String node, Placement placement) {
+    public KeyRanges counted(String node, Placement placement) {
         if (ranges != null) {
             return ranges;
         }

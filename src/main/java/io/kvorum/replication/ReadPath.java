@@ -4,6 +4,8 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.quorum.Quorum;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.replication.list.ListCoordination;
+import io.kvorum.replication.list.PageTurns;
 import io.kvorum.request.ListAnswer;
 import io.kvorum.request.ListRequest;
 import io.kvorum.request.ReadAnswer;

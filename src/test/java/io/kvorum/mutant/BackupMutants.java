@@ -22,8 +22,8 @@ final class BackupMutants {
                     .in(VERSIONS, "value.expiresMillis()", "0")
                     .caughtByTest("request.KnownVersionsTest", "a changed TTL usually changes the dot too"),
             Mutant.of("backup-trusts-one-replica", "A key passes for unchanged if one stale replica says so.")
-                    .in("replication/ListCoordination.java", "!key.merged().isAlike()", "false")
-                    .caughtByTest("replication.ListCoordinationTest", "the seeds take no backups"),
+                    .in("replication/list/ListCoordination.java", "!key.merged().isAlike()", "false")
+                    .caughtByTest("replication.list.ListCoordinationTest", "the seeds take no backups"),
             Mutant.of(
                             "backup-reads-past-its-window",
                             "A page goes on behind the keys whose versions the backup has sent.")

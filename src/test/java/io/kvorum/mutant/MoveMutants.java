@@ -158,7 +158,10 @@ final class MoveMutants {
             Mutant.of(
                             "list-ignores-another-layout",
                             "A list that hears of another layout answers by the one with which it began.")
-                    .in("replication/ListCoordination.java", "cluster.layout().get().ring() == asOf.ring()", "true")
+                    .in(
+                            "replication/list/ListCoordination.java",
+                            "cluster.layout().get().ring() == asOf.ring()",
+                            "true")
                     .caughtByTest(REQUESTS + "coordinator_that_was_paused_through_a_move_retries_its_list", SLEPT),
             Mutant.of(
                             "only-replicas-are-compared",
@@ -387,7 +390,7 @@ final class MoveMutants {
                             "list-counts-nodes-not-keys",
                             "A list fails when more than N - R members are down, whichever they are.")
                     .in(
-                            "replication/ListTally.java",
+                            "replication/list/ListTally.java",
                             LIST_QUORUM,
                             "return layout.isMoving() ? layout.isCoveredBy(holding, required) : isMet();")
                     .caughtByTest(ZONE_LOST, "a whole zone must be down"));

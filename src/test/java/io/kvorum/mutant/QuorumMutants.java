@@ -12,7 +12,7 @@ final class QuorumMutants {
     private static final String DEADLINE =
             "ports.withDeadline(decision.future(), request.deadlineNanos(), this::timeoutFailure)";
 
-    private static final String LIST = "replication/ListTally.java";
+    private static final String LIST = "replication/list/ListTally.java";
     private static final String LISTS_NOTHING = "nobody lists the keys of the clusters that are simulated here";
 
     private static final String KEEPS_TOMBSTONES = "the clusters that are simulated here keep all tombstones";
@@ -28,21 +28,21 @@ final class QuorumMutants {
                     .caughtBySeed(20, Promise.READS_SEE_ACKNOWLEDGED_WRITES),
             Mutant.of("list-beyond-the-shortest-page", "A page of a list goes on where one node has not looked yet.")
                     .in(LIST, "key != null && isWithin(key, upTo)", "key != null")
-                    .caughtByTest("replication.ListTallyTest", LISTS_NOTHING),
+                    .caughtByTest("replication.list.ListTallyTest", LISTS_NOTHING),
             Mutant.of("stale-key-listed", "A key that only some of its replicas hold is listed without a read.")
                     .in(LIST, "            isAlike &= counted == 0 || isSame(candidate, listed);\n", "")
-                    .caughtByTest("replication.ListCoordinationTest", LISTS_NOTHING),
+                    .caughtByTest("replication.list.ListCoordinationTest", LISTS_NOTHING),
             Mutant.of("stale-key-proves-a-prefix", "A prefix is listed for a key that only some of its replicas hold.")
-                    .in("replication/ListCandidate.java", "} else if (key.isAlike()) {", "} else {")
-                    .caughtByTest("replication.DirectoryCoordinationTest", LISTS_NOTHING),
+                    .in("replication/list/ListCandidate.java", "} else if (key.isAlike()) {", "} else {")
+                    .caughtByTest("replication.list.DirectoryCoordinationTest", LISTS_NOTHING),
             Mutant.of(
                             "prefix-judged-by-first-keys",
                             "A prefix is left out when the first key of each member below it is deleted.")
                     .in(
-                            "replication/ListCoordination.java",
+                            "replication/list/ListCoordination.java",
                             "probe.anyWith(readable)",
                             "Future.succeededFuture(readable.isEmpty())")
-                    .caughtByTest("replication.DirectoryCoordinationTest", LISTS_NOTHING),
+                    .caughtByTest("replication.list.DirectoryCoordinationTest", LISTS_NOTHING),
             Mutant.of("subdirectory-not-skipped", "A node walks through all keys of a subdirectory instead of seeking.")
                     .in("storage/table/KeyList.java", "keys = indexed();", "")
                     .caughtByTest(

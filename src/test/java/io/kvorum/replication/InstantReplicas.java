@@ -40,7 +40,7 @@ public final class InstantReplicas implements Replicas {
     public final Set<String> hanging = new HashSet<>();
 
     /** The records that come with a page whose values are wanted. */
-    final Map<String, Record> sentWithPages = new HashMap<>();
+    public final Map<String, Record> sentWithPages = new HashMap<>();
 
     /** Nodes that were asked to list their keys, once for each time. */
     public int lists;
@@ -191,7 +191,7 @@ public final class InstantReplicas implements Replicas {
                 : request.directory().subdirectoryOf(key);
     }
 
-    static ListedKey listed(Record record) {
+    public static ListedKey listed(Record record) {
         return new ListedKey(
                 record.key(),
                 record.versioned().hashCode(),

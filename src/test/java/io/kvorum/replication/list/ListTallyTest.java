@@ -1,10 +1,12 @@
-package io.kvorum.replication;
+package io.kvorum.replication.list;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.kvorum.quorum.QuorumSpec;
-import io.kvorum.replication.ListTally.Merged;
+import io.kvorum.replication.KeysResponse;
+import io.kvorum.replication.Layout;
+import io.kvorum.replication.list.ListTally.Merged;
 import io.kvorum.request.ListedValue;
 import io.kvorum.ring.Ring;
 import io.kvorum.storage.table.ListedKey;

@@ -1,7 +1,9 @@
-package io.kvorum.replication;
+package io.kvorum.replication.list;
 
 import io.kvorum.json.fast.Utf8;
 import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.replication.KeysResponse;
+import io.kvorum.replication.Layout;
 import io.kvorum.ring.Coverage;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.storage.table.ListedKey;

@@ -1,21 +1,24 @@
-package io.kvorum.replication;
+package io.kvorum.replication.list;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
+import io.kvorum.replication.LargeReads;
+import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.ReplicationSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.function.Supplier;
 
 /** A FIFO queue that admits list pages only while there is memory for them. Confined to one event loop. */
-final class PageTurns {
+public final class PageTurns {
     /** Pages may use a quarter of the memory limit for large reads, since building a page involves such reads. */
     private static final int PART_OF_READS = 4;
 
     private final ReplicationPorts ports;
     private final LargeReads pages;
 
-    PageTurns(ReplicationSettings settings, ReplicationPorts ports) {
+    public PageTurns(ReplicationSettings settings, ReplicationPorts ports) {
         this.ports = ports;
         this.pages = new LargeReads(() -> settings.readBytes().getAsLong() / PART_OF_READS);
     }

@@ -1,7 +1,8 @@
-package io.kvorum.replication;
+package io.kvorum.replication.list;
 
 import io.kvorum.json.fast.Utf8;
-import io.kvorum.replication.ListTally.Merged;
+import io.kvorum.replication.KeysRequest;
+import io.kvorum.replication.list.ListTally.Merged;
 import io.kvorum.request.Directory;
 import io.kvorum.storage.table.ListedKey;
 import io.kvorum.storage.table.ListedPage;

@@ -1,6 +1,8 @@
-package io.kvorum.replication;
+package io.kvorum.replication.list;
 
-import io.kvorum.replication.ListTally.Merged;
+import io.kvorum.replication.KeysRequest;
+import io.kvorum.replication.Layout;
+import io.kvorum.replication.list.ListTally.Merged;
 import io.kvorum.request.ListEntry;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

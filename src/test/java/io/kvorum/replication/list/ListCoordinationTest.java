@@ -1,9 +1,18 @@
-package io.kvorum.replication;
+package io.kvorum.replication.list;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.quorum.QuorumLevel;
+import io.kvorum.replication.Coordinator;
+import io.kvorum.replication.CoordinatorFixture;
+import io.kvorum.replication.InstantReplicas;
+import io.kvorum.replication.LargeReads;
+import io.kvorum.replication.Layout;
+import io.kvorum.replication.RepairMode;
+import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.Retention;
 import io.kvorum.request.KnownVersions;
 import io.kvorum.request.ListAnswer;
 import io.kvorum.request.ListEntry;

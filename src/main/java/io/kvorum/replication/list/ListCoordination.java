@@ -1,12 +1,19 @@
-package io.kvorum.replication;
+package io.kvorum.replication.list;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.quorum.QuorumSpec;
-import io.kvorum.replication.ListCandidate.Subdirectory;
-import io.kvorum.replication.ListTally.Merged;
+import io.kvorum.replication.HedgeDelay;
+import io.kvorum.replication.KeysRequest;
+import io.kvorum.replication.Layout;
+import io.kvorum.replication.RepairMode;
+import io.kvorum.replication.ReplicaFailures;
+import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.list.ListCandidate.Subdirectory;
+import io.kvorum.replication.list.ListTally.Merged;
 import io.kvorum.request.AnswerJson;
 import io.kvorum.request.KnownVersions;
 import io.kvorum.request.ListAnswer;
@@ -46,7 +53,7 @@ import java.util.function.ToIntFunction;
  * <p>A node that is still receiving counts only for the ranges that it holds. If a node fails or is slow, the rest are
  * asked until every key has R responses. A page is rebuilt if the members change meanwhile.
  */
-final class ListCoordination {
+public final class ListCoordination {
     /** The maximum total size of a page's keys and values. A single entry may exceed it. */
     static final int MAX_BYTES = 1 << 20;
 
@@ -79,7 +86,7 @@ final class ListCoordination {
     private boolean incomplete;
 
     /** The state that all lists of one coordinator share. */
-    record Shared(HedgeDelay hedgeDelay, PageTurns turns) {}
+    public record Shared(HedgeDelay hedgeDelay, PageTurns turns) {}
 
     /**
      * A list's access to the cluster.
@@ -88,12 +95,12 @@ final class ListCoordination {
      * @param order the order in which a layout's members are asked
      * @param reader does a quorum read of a key
      */
-    record Cluster(
+    public record Cluster(
             Supplier<Layout> layout,
             Function<Layout, List<String>> order,
             Function<ReadRequest, Future<ReadAnswer>> reader) {}
 
-    ListCoordination(
+    public ListCoordination(
             ListRequest request, ReplicationSettings settings, ReplicationPorts ports, Cluster cluster, Shared shared) {
         this.request = request;
         ToIntFunction<QuorumSpec> r = Layout.required(request.options().get(RequestFields.R), QuorumSpec::r);
@@ -124,7 +131,7 @@ final class ListCoordination {
         return blocking ? Math.max(required, spec.w()) : required;
     }
 
-    Future<ListAnswer> start() {
+    public Future<ListAnswer> start() {
         long expectedBytes = request.values() ? maxBytes : Math.min(maxBytes, 4 * ENTRY_BYTES * limit);
         return shared.turns().take(expectedBytes, request.deadlineNanos(), () -> {
             // The calls to the members end at the deadline, but a response that names a newer member list may still

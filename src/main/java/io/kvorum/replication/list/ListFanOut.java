@@ -1,9 +1,15 @@
-package io.kvorum.replication;
+package io.kvorum.replication.list;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
 import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.replication.HedgeDelay;
+import io.kvorum.replication.KeysRequest;
+import io.kvorum.replication.KeysResponse;
+import io.kvorum.replication.Layout;
+import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.ReplicationSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
