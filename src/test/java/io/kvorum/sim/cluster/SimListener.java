@@ -68,6 +68,11 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
         coverage.count(event);
     }
 
+    private void recordEvent(String event, String to) {
+        recordEvent(event);
+        coverage.count(event + " to " + to);
+    }
+
     private void recordEvent(String event) {
         coverage.count(event);
         time.trace(event, node.hashCode());
@@ -148,7 +153,7 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
 
     @Override
     public void repaired(String to) {
-        recordEvent("repaired");
+        recordEvent("repaired", to);
     }
 
     @Override
@@ -158,7 +163,7 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
 
     @Override
     public void forwarded(String to) {
-        recordEvent("forwarded");
+        recordEvent("forwarded", to);
     }
 
     @Override
@@ -178,7 +183,7 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
 
     @Override
     public void hintsDelivered(String to) {
-        recordEvent("redelivered");
+        recordEvent("redelivered", to);
     }
 
     @Override

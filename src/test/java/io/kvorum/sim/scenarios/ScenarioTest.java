@@ -1,19 +1,20 @@
-package io.kvorum.replication;
+package io.kvorum.sim.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.testing.Scenario;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Plays {@code src/test/resources/scenarios/*.txt}; {@link Scenario} says how they are written. */
+@Tag("medium")
 class ScenarioTest {
     static Stream<String> scripts() throws IOException, URISyntaxException {
         try (Stream<Path> files = Files.list(directory())) {

@@ -1,22 +1,24 @@
-package io.kvorum.testing;
+package io.kvorum.sim.scenarios;
 
+import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.quorum.QuorumSpec;
-import io.kvorum.replication.RepairMode;
 import io.kvorum.request.QuorumResult;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.WriteAnswer;
-import io.kvorum.version.ConflictPolicy;
+import io.kvorum.testing.Keys;
+import io.kvorum.testing.Requests;
 import io.kvorum.version.ContextToken;
 import io.kvorum.version.Record;
 import io.kvorum.version.Sibling;
+import io.kvorum.version.Value;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -24,13 +26,13 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Runs a text script against a {@link SimulatedCluster}. Each line is a command, optionally followed by {@code ->} and its expected
+ * Runs a text script against a {@link ScenarioCluster}. Each line is a command, optionally followed by {@code ->} and its expected
  * output. A {@code #} starts a comment. The commands are:
  *
  * <pre>
  * cluster node1 node2 node3 n=3 w=2 r=2 [conflicts=siblings] [repair=blocking]
  * key k on node1 node2 node3         defines k as a key with this preference list
- * down|up|pause|resume|mute|restart node3
+ * down|up|pause|resume|mute|restart node3    a node that goes down is killed, and loses its hints
  * cut node1 node2 | node3            partitions the network
  * heal                               removes all of the faults above
  * full|free node3                    fills or frees the node's disk
@@ -48,7 +50,7 @@ import java.util.regex.Pattern;
  * <p>Any fields of the quorum result may follow {@code ok} or the values: {@code acked=2 by=node1,node2
  * asked=3 strict=false}.
  */
-public final class Scenario {
+final class Scenario {
     private static final Pattern WHITESPACE = Pattern.compile("\\s+");
 
     /** The real key behind each alias that a {@code key} command has defined. */
@@ -57,7 +59,7 @@ public final class Scenario {
     /** The contexts that reads have saved with {@code keep=}, by name. */
     private final Map<String, ContextToken> contexts = new TreeMap<>();
 
-    private SimulatedCluster cluster;
+    private ScenarioCluster cluster;
 
     /** A parsed command: its positional words and its {@code name=value} options. */
     private record Command(List<String> words, Map<String, String> options) {
@@ -96,7 +98,7 @@ public final class Scenario {
      * @param name the script's name, for failure messages
      * @throws AssertionError if a line fails or its output is not the expected one
      */
-    public static void runScript(String name, List<String> lines) {
+    static void runScript(String name, List<String> lines) {
         Scenario scenario = new Scenario();
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i).replaceFirst("#.*", "").strip();
@@ -132,14 +134,14 @@ public final class Scenario {
                 return read(command, expected);
             }
             case "replica" -> {
-                Record stored = cluster.store(command.word(1)).get(key(command.word(2)));
+                Record stored = cluster.stored(command.word(1), key(command.word(2)));
                 return stored == null ? "nothing" : format(stored.versioned());
             }
             case "waiting" -> {
                 return Integer.toString(cluster.pendingHints(command.after("at"), command.after("for")));
             }
             case "count" -> {
-                return Long.toString(cluster.events().count(command.word(1) + " " + command.word(2)));
+                return Long.toString(cluster.count(command.word(1), command.word(2)));
             }
             case "agree" -> requireConvergence(key(command.word(1)));
             default -> arrange(command);
@@ -151,18 +153,18 @@ public final class Scenario {
         switch (command.word(0)) {
             case "cluster" -> cluster = clusterOf(command);
             case "key" -> keys.put(command.word(1), Keys.withReplicas(cluster.ring(), names(command, 3)));
-            case "down" -> cluster.firewall().down(command.word(1));
-            case "up" -> cluster.firewall().up(command.word(1));
-            case "pause" -> cluster.firewall().pause(command.word(1));
-            case "resume" -> cluster.firewall().resume(command.word(1));
-            case "mute" -> cluster.firewall().mute(command.word(1));
+            case "down" -> cluster.kill(command.word(1));
+            case "up" -> cluster.start(command.word(1));
+            case "pause" -> cluster.node(command.word(1)).pause();
+            case "resume" -> cluster.node(command.word(1)).resume();
+            case "mute" -> cluster.mute(command.word(1));
             case "restart" -> cluster.restart(command.word(1));
             case "cut" -> partition(command);
-            case "heal" -> cluster.firewall().heal();
-            case "full" -> cluster.store(command.word(1)).setDiskFull(true);
-            case "free" -> cluster.store(command.word(1)).setDiskFull(false);
-            case "skew" -> cluster.store(command.word(1)).setClockOffset(millis(command.word(2)));
-            case "advance" -> cluster.time().advance(millis(command.word(1)));
+            case "heal" -> cluster.heal();
+            case "full" -> cluster.node(command.word(1)).disk().setCapacity(0);
+            case "free" -> cluster.node(command.word(1)).disk().setCapacity(Long.MAX_VALUE);
+            case "skew" -> cluster.node(command.word(1)).clock().setOffset(millis(command.word(2)));
+            case "advance" -> cluster.advance(millis(command.word(1)));
             default -> throw new IllegalArgumentException("no such command");
         }
     }
@@ -171,28 +173,25 @@ public final class Scenario {
         return command.words().subList(from, command.words().size()).toArray(String[]::new);
     }
 
-    private static SimulatedCluster clusterOf(Command command) {
+    private static ScenarioCluster clusterOf(Command command) {
         Map<String, String> options = command.options();
         QuorumSpec spec = new QuorumSpec(
                 Integer.parseInt(options.getOrDefault("n", "3")),
                 Integer.parseInt(options.getOrDefault("w", "2")),
                 Integer.parseInt(options.getOrDefault("r", "2")));
-        String conflicts = options.getOrDefault("conflicts", "lww");
-        String repair = options.getOrDefault("repair", "async");
-        return new SimulatedCluster(
-                List.of(names(command, 1)),
-                spec,
-                ConflictPolicy.valueOf(conflicts.toUpperCase(Locale.ROOT)),
-                RepairMode.valueOf(repair.toUpperCase(Locale.ROOT)),
-                new SeededEntropy(1));
+        JsonObject config = JsonObject.of(
+                "conflicts",
+                options.getOrDefault("conflicts", "lww"),
+                "repair",
+                options.getOrDefault("repair", "async"));
+        return new ScenarioCluster(names(command, 1).length, spec, config);
     }
 
     private void partition(Command command) {
         int bar = command.words().indexOf("|");
-        cluster.firewall()
-                .partition(List.of(
-                        command.words().subList(1, bar),
-                        command.words().subList(bar + 1, command.words().size())));
+        cluster.partition(
+                command.words().subList(1, bar),
+                command.words().subList(bar + 1, command.words().size()));
     }
 
     private static long millis(String text) {
@@ -216,16 +215,21 @@ public final class Scenario {
     }
 
     private String write(Command command, String text, String expected) {
-        Future<WriteAnswer> write = cluster.await(
-                cluster.write(command.after("at"), key(command.word(1)), text, context(command), command.level("w")));
+        Value value = text == null ? null : Value.text(text);
+        Future<WriteAnswer> write = cluster.call(
+                command.after("at"),
+                deadline -> new CoordinatorMessages.Write(Requests.write(
+                        key(command.word(1)), value, context(command), command.level("w"), deadline, false)));
         return write.failed()
                 ? format(write.cause())
                 : "ok" + formatQuorumResult("acked", write.result().quorumResult(), expected);
     }
 
     private String read(Command command, String expected) {
-        Future<ReadAnswer> read =
-                cluster.await(cluster.read(command.after("at"), key(command.word(1)), command.level("r")));
+        Future<ReadAnswer> read = cluster.call(
+                command.after("at"),
+                deadline -> new CoordinatorMessages.Read(
+                        Requests.read(key(command.word(1)), command.level("r"), deadline)));
         if (read.failed()) {
             return format(read.cause());
         }
