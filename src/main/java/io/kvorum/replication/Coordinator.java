@@ -5,8 +5,6 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.failure.Outcome;
 import io.kvorum.replication.ReplicationListener.Kind;
 import io.kvorum.replication.ReplicationListener.Result;
-import io.kvorum.request.ListAnswer;
-import io.kvorum.request.ListRequest;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.ReadRequest;
 import io.kvorum.request.Waits;
@@ -107,9 +105,14 @@ public final class Coordinator {
         return guarded(() -> reads.readMonotonically(key, observer));
     }
 
-    /** Lists keys, each from R of its replicas; fails with {@link KvorumException} if too few members responded before the deadline. */
-    public Future<ListAnswer> list(ListRequest request) {
-        return guarded(() -> reads.list(request));
+    /** Reads a key from its replicas as a step of a list, so the listener is told of no request. */
+    public Future<ReadAnswer> readFromReplicas(ReadRequest request) {
+        return reads.readFromReplicas(request);
+    }
+
+    /** Orders the nodes by how soon they are likely to respond. */
+    public List<String> contactOrder(List<String> nodes, HedgeDelay hedgeDelay) {
+        return reads.contactOrder(nodes, hedgeDelay);
     }
 
     /** The number of reads of large records that wait for memory. Callable from any thread. */

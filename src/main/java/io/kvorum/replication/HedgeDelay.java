@@ -64,7 +64,7 @@ public final class HedgeDelay {
      *
      * @param maxMillis the maximum of a delay that is computed from samples
      */
-    HedgeDelay(long maxMillis) {
+    public HedgeDelay(long maxMillis) {
         this.maxMillis = Math.max(MIN_MILLIS, maxMillis);
     }
 

@@ -144,7 +144,7 @@ public record Layout(Ring ring, QuorumSpec spec, long version, Layout next) {
      *
      * @throws io.kvorum.failure.KvorumException INVALID_QUORUM if neither layout has that many replicas
      */
-    void requirePossible(QuorumLevel levelOrNull) {
+    public void requirePossible(QuorumLevel levelOrNull) {
         if (levelOrNull != null) {
             levelOrNull.resolve(next == null ? spec.n() : Math.max(spec.n(), next.spec.n()));
         }

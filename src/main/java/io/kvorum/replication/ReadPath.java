@@ -4,13 +4,8 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.quorum.Quorum;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.quorum.QuorumSpec;
-import io.kvorum.replication.list.ListCoordination;
-import io.kvorum.replication.list.PageTurns;
-import io.kvorum.request.ListAnswer;
-import io.kvorum.request.ListRequest;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.ReadRequest;
-import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.Waits;
 import io.vertx.core.Future;
@@ -21,7 +16,7 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 /**
- * The {@link Coordinator}'s routing of reads and lists: which nodes to contact, when to retry, and when to leave a key
+ * The {@link Coordinator}'s routing of reads: which nodes to contact, when to retry, and when to leave a key
  * to Paxos.
  */
 final class ReadPath {
@@ -31,7 +26,6 @@ final class ReadPath {
     private final PaxosCoordinator paxos;
     private final RequestChecks checks;
     private final ReadCoordination.Shared reads;
-    private final ListCoordination.Shared lists;
 
     ReadPath(
             ReplicationSettings settings,
@@ -51,8 +45,6 @@ final class ReadPath {
                 new HedgeDelay(settings.peerTimeoutMillis()),
                 largeReads,
                 new DeferredCalls(ports.scheduler(), settings.busy().reads(), settings.peerTimeoutMillis()));
-        this.lists = new ListCoordination.Shared(
-                new HedgeDelay(settings.peerTimeoutMillis()), new PageTurns(settings, ports));
     }
 
     Future<ReadAnswer> read(ReadRequest request) {
@@ -171,19 +163,6 @@ final class ReadPath {
                         : Future.failedFuture(failure));
     }
 
-    Future<ListAnswer> list(ListRequest request) {
-        checks.requireTimeLeft(request.deadlineNanos());
-        layout.get().requirePossible(request.options().get(RequestFields.R));
-        return new ListCoordination(
-                        request,
-                        settings,
-                        ports,
-                        new ListCoordination.Cluster(
-                                layout, asOf -> contactOrder(asOf.nodes(), lists.hedgeDelay()), this::readFromReplicas),
-                        lists)
-                .start();
-    }
-
     int waitingReads() {
         return reads.largeReads().waiting();
     }
@@ -192,7 +171,7 @@ final class ReadPath {
      * Orders the nodes to contact: this node first because it responds soonest, then healthy peers, slow peers, and peers
      * known to be down.
      */
-    private List<String> contactOrder(List<String> nodes, HedgeDelay hedgeDelay) {
+    List<String> contactOrder(List<String> nodes, HedgeDelay hedgeDelay) {
         List<String> order = new ArrayList<>(nodes.size());
         List<String> slow = new ArrayList<>(0);
         List<String> down = new ArrayList<>(0);

@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
-/** The checks that reads and writes share before an attempt. */
-final class RequestChecks {
+/** The checks that reads, writes and lists share before an attempt. */
+public final class RequestChecks {
     private final ReplicationPorts ports;
     private final Supplier<Layout> layout;
 
-    RequestChecks(ReplicationPorts ports, Supplier<Layout> layout) {
+    public RequestChecks(ReplicationPorts ports, Supplier<Layout> layout) {
         this.ports = ports;
         this.layout = layout;
     }
@@ -34,7 +34,7 @@ final class RequestChecks {
         return quorum;
     }
 
-    void requireTimeLeft(long deadlineNanos) {
+    public void requireTimeLeft(long deadlineNanos) {
         if (ports.isOver(deadlineNanos)) {
             throw new KvorumException(
                     FailureCode.DEADLINE_EXPIRED, "The request timed out before this node began processing it");

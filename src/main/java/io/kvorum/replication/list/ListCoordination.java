@@ -53,7 +53,7 @@ import java.util.function.ToIntFunction;
  * <p>A node that is still receiving counts only for the ranges that it holds. If a node fails or is slow, the rest are
  * asked until every key has R responses. A page is rebuilt if the members change meanwhile.
  */
-public final class ListCoordination {
+final class ListCoordination {
     /** The maximum total size of a page's keys and values. A single entry may exceed it. */
     static final int MAX_BYTES = 1 << 20;
 
@@ -86,7 +86,7 @@ public final class ListCoordination {
     private boolean incomplete;
 
     /** The state that all lists of one coordinator share. */
-    public record Shared(HedgeDelay hedgeDelay, PageTurns turns) {}
+    record Shared(HedgeDelay hedgeDelay, PageTurns turns) {}
 
     /**
      * A list's access to the cluster.
@@ -95,12 +95,12 @@ public final class ListCoordination {
      * @param order the order in which a layout's members are asked
      * @param reader does a quorum read of a key
      */
-    public record Cluster(
+    record Cluster(
             Supplier<Layout> layout,
             Function<Layout, List<String>> order,
             Function<ReadRequest, Future<ReadAnswer>> reader) {}
 
-    public ListCoordination(
+    ListCoordination(
             ListRequest request, ReplicationSettings settings, ReplicationPorts ports, Cluster cluster, Shared shared) {
         this.request = request;
         ToIntFunction<QuorumSpec> r = Layout.required(request.options().get(RequestFields.R), QuorumSpec::r);
@@ -131,7 +131,7 @@ public final class ListCoordination {
         return blocking ? Math.max(required, spec.w()) : required;
     }
 
-    public Future<ListAnswer> start() {
+    Future<ListAnswer> start() {
         long expectedBytes = request.values() ? maxBytes : Math.min(maxBytes, 4 * ENTRY_BYTES * limit);
         return shared.turns().take(expectedBytes, request.deadlineNanos(), () -> {
             // The calls to the members end at the deadline, but a response that names a newer member list may still

@@ -11,14 +11,14 @@ import io.vertx.core.Promise;
 import java.util.function.Supplier;
 
 /** A FIFO queue that admits list pages only while there is memory for them. Confined to one event loop. */
-public final class PageTurns {
+final class PageTurns {
     /** Pages may use a quarter of the memory limit for large reads, since building a page involves such reads. */
     private static final int PART_OF_READS = 4;
 
     private final ReplicationPorts ports;
     private final LargeReads pages;
 
-    public PageTurns(ReplicationSettings settings, ReplicationPorts ports) {
+    PageTurns(ReplicationSettings settings, ReplicationPorts ports) {
         this.ports = ports;
         this.pages = new LargeReads(() -> settings.readBytes().getAsLong() / PART_OF_READS);
     }

@@ -1,5 +1,5 @@
 /**
- * Pages through the cluster's keys, by merging the pages of its members. Start at {@code ListCoordination}.
+ * Pages through the cluster's keys, by merging the pages of its members. Start at {@code ListPath}.
  *
  * <p>Package rule: uses no subsystem.
  *

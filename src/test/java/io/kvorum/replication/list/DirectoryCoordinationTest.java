@@ -3,15 +3,8 @@ package io.kvorum.replication.list;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.FailureCode;
-import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.CoordinatorFixture;
 import io.kvorum.replication.InstantReplicas;
-import io.kvorum.replication.LargeReads;
-import io.kvorum.replication.Layout;
-import io.kvorum.replication.RepairMode;
-import io.kvorum.replication.ReplicationPorts;
-import io.kvorum.replication.ReplicationSettings;
-import io.kvorum.replication.Retention;
 import io.kvorum.request.Directory;
 import io.kvorum.request.ListAnswer;
 import io.kvorum.request.ListEntry;
@@ -20,13 +13,10 @@ import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.ring.Ring;
 import io.kvorum.testing.ListingOracle;
-import io.kvorum.testing.NoPaxos;
-import io.kvorum.testing.RecordedEvents;
 import io.kvorum.testing.Rings;
 import io.kvorum.testing.Seeds;
 import io.kvorum.testing.Versions;
 import io.kvorum.testing.VirtualTime;
-import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -48,7 +38,7 @@ class DirectoryCoordinationTest {
         private final List<String> nodes;
         private final InstantReplicas replicas;
         private final Ring ring;
-        private final Coordinator coordinator;
+        private final ListPath lists;
         private final List<String> read = new ArrayList<>();
 
         Cluster(int members) {
@@ -56,20 +46,7 @@ class DirectoryCoordinationTest {
             replicas = new InstantReplicas("node1", nodes.subList(1, members).toArray(String[]::new));
             replicas.atEachFetch = read::add;
             ring = Rings.of(1, nodes, 8);
-            coordinator = new Coordinator(
-                    new ReplicationSettings(
-                            "node1",
-                            ConflictPolicy.SIBLINGS,
-                            RepairMode.ASYNC,
-                            1_000,
-                            100,
-                            () -> 100_000_000,
-                            Retention.FOR_EVER),
-                    new ReplicationPorts(replicas, time.clock(), time.scheduler(), new RecordedEvents()),
-                    () -> new Layout(ring, Rings.DEFAULT_QUORUM),
-                    null,
-                    new NoPaxos(),
-                    new LargeReads(() -> Long.MAX_VALUE));
+            lists = ListPaths.over(replicas, time, () -> ring);
         }
 
         /** @param missedBy a replica that lacks the key; null for none */
@@ -94,7 +71,7 @@ class DirectoryCoordinationTest {
 
         Future<ListAnswer> page(Directory directory, String readable, String after, int limit) {
             RequestOptions options = RequestOptions.NONE.with(RequestFields.PREFIX, readable);
-            return coordinator.list(new ListRequest(options, after, limit, time.deadlineAfter(2_000), directory));
+            return lists.list(new ListRequest(options, after, limit, time.deadlineAfter(2_000), directory));
         }
 
         /** All entries, page by page. */

@@ -4,15 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.quorum.QuorumLevel;
-import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.CoordinatorFixture;
 import io.kvorum.replication.InstantReplicas;
-import io.kvorum.replication.LargeReads;
-import io.kvorum.replication.Layout;
-import io.kvorum.replication.RepairMode;
-import io.kvorum.replication.ReplicationPorts;
-import io.kvorum.replication.ReplicationSettings;
-import io.kvorum.replication.Retention;
 import io.kvorum.request.KnownVersions;
 import io.kvorum.request.ListAnswer;
 import io.kvorum.request.ListEntry;
@@ -20,12 +13,9 @@ import io.kvorum.request.ListRequest;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.ring.Ring;
-import io.kvorum.testing.NoPaxos;
-import io.kvorum.testing.RecordedEvents;
 import io.kvorum.testing.Rings;
 import io.kvorum.testing.Versions;
 import io.kvorum.testing.VirtualTime;
-import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -39,20 +29,7 @@ class ListCoordinationTest {
     private final InstantReplicas replicas = new InstantReplicas("node1", "node2", "node3");
     private final List<String> read = new ArrayList<>();
     private Ring ring = Rings.of(1, List.of("node1", "node2", "node3"), Ring.DEFAULT_VNODES);
-    private final Coordinator coordinator = new Coordinator(
-            new ReplicationSettings(
-                    "node1",
-                    ConflictPolicy.SIBLINGS,
-                    RepairMode.ASYNC,
-                    1_000,
-                    100,
-                    () -> 100_000_000,
-                    Retention.FOR_EVER),
-            new ReplicationPorts(replicas, time.clock(), time.scheduler(), new RecordedEvents()),
-            () -> new Layout(ring, Rings.DEFAULT_QUORUM),
-            null,
-            new NoPaxos(),
-            new LargeReads(() -> Long.MAX_VALUE));
+    private final ListPath lists = ListPaths.over(replicas, time, () -> ring);
 
     private Record put(String key, String text) {
         Record record = Versions.first(key, "node1@1", 1_000, text);
@@ -62,7 +39,7 @@ class ListCoordinationTest {
 
     private Future<ListAnswer> list(RequestOptions options, String after, int limit) {
         replicas.atEachFetch = read::add;
-        return coordinator.list(new ListRequest(options, after, limit, time.deadlineAfter(2_000)));
+        return lists.list(new ListRequest(options, after, limit, time.deadlineAfter(2_000)));
     }
 
     private static List<String> keys(Future<ListAnswer> page) {
@@ -89,8 +66,8 @@ class ListCoordinationTest {
     private ListAnswer backupPage(String upTo, long... known) {
         replicas.atEachFetch = read::add;
         RequestOptions values = RequestOptions.NONE.with(RequestFields.VALUES, true);
-        return coordinator
-                .list(new ListRequest(values, null, 9, time.deadlineAfter(2_000), null, new KnownVersions(known, upTo)))
+        return lists.list(new ListRequest(
+                        values, null, 9, time.deadlineAfter(2_000), null, new KnownVersions(known, upTo)))
                 .result();
     }
 
@@ -228,7 +205,7 @@ class ListCoordinationTest {
     }
 
     private Future<ListAnswer> partialListOfTenSeconds() {
-        return coordinator.list(new ListRequest(PARTIAL, null, 9, time.deadlineAfter(10_000)));
+        return lists.list(new ListRequest(PARTIAL, null, 9, time.deadlineAfter(10_000)));
     }
 
     @Test
@@ -263,7 +240,7 @@ class ListCoordinationTest {
         Ring after = Rings.of(2, List.of("node1", "node2", "node3"), Ring.DEFAULT_VNODES);
         replicas.atEachFetch = key -> ring = after;
 
-        assertThat(keys(coordinator.list(new ListRequest(RequestOptions.NONE, null, 9, time.deadlineAfter(2_000)))))
+        assertThat(keys(lists.list(new ListRequest(RequestOptions.NONE, null, 9, time.deadlineAfter(2_000)))))
                 .containsExactly("k");
         assertThat(replicas.lists).as("two members, asked twice").isEqualTo(4);
     }
