@@ -1,12 +1,19 @@
-package io.kvorum.replication;
+package io.kvorum.replication.list;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.quorum.QuorumSpec;
-import io.kvorum.replication.ListCandidate.Subdirectory;
-import io.kvorum.replication.ListTally.Merged;
+import io.kvorum.replication.HedgeDelay;
+import io.kvorum.replication.KeysRequest;
+import io.kvorum.replication.Layout;
+import io.kvorum.replication.RepairMode;
+import io.kvorum.replication.ReplicaFailures;
+import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.list.ListCandidate.Subdirectory;
+import io.kvorum.replication.list.ListTally.Merged;
 import io.kvorum.request.AnswerJson;
 import io.kvorum.request.KnownVersions;
 import io.kvorum.request.ListAnswer;

@@ -1,8 +1,11 @@
-package io.kvorum.replication;
+package io.kvorum.replication.list;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
+import io.kvorum.replication.LargeReads;
+import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.ReplicationSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.function.Supplier;
