@@ -85,7 +85,7 @@ class RestoreProgressTest {
         saveAndVerify(VALUE);
         cluster.keys.put("z", List.of(VALUE));
         BackupReader backup = open("");
-        run.compare(backup, "", clock, progress.follow(backup, run), other -> {});
+        run.compare(backup, 0, "", clock, progress.follow(backup, run), other -> {});
         assertSteadyProgress();
     }
 }
