@@ -11,7 +11,8 @@ from machine import Failure
 
 CGROUPS = Path("/sys/fs/cgroup")
 NUMBERS = itertools.count(1)
-PERIOD_MICROS = 20_000
+# The default of Docker and Kubernetes.
+PERIOD_MICROS = 100_000
 
 
 class Cgroup:

@@ -223,7 +223,7 @@ def parser():
     add("--nodes", type=int, choices=(1, 3), help="of features (default: 1)")
     add("--round-ms", type=positive, metavar="N", help="of features: one store's turn in a row, which has at least one call (default: 150)")
     add("--warmup-ms", type=positive, metavar="N", help="of features: one store's warm-up for each row (default: 1500)")
-    add("--cpu-percent", type=positive, metavar="N", help="of overload: the share of a processor that each node gets (default: 15)")
+    add("--cpu-percent", type=positive, metavar="N", help="of overload: the share of a processor that each node gets (default: 25)")
     add("--capacity-seconds", type=positive, metavar="N", help="of overload: how long the capacity is measured (default: 6)")
     add("--recovery-seconds", type=positive, metavar="N", help="of overload: the longest wait for a recovery (default: 20)")
     add("--installed-etcd", action="store_true", help="of overload: measures the etcd on the PATH instead of building one")

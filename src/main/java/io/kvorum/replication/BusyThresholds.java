@@ -23,7 +23,7 @@ public record BusyThresholds(
     public static final BusyThresholds DEFAULT = new BusyThresholds(8, 4, 512);
 
     public BusyThresholds(int writes, int reads, int sections) {
-        this(writes, reads, sections, 100, 64L << 20, 16, true);
+        this(writes, reads, sections, 100, 64L << 20, 4, true);
     }
 
     /**

@@ -61,18 +61,19 @@ final class Limiter {
     }
 
     /**
-     * In an overload a call needs half of its timeout. A burst may use all of its time once no further calls come, because a refusal
-     * would make room for nobody. So it may at the highest limit, where no call queues at the node.
+     * After a node's refusals a call needs half of its timeout. A burst may use all of its time once no further calls come, because a
+     * refusal would make room for nobody. So it may at the highest limit, where no call queues at the node.
      */
     private boolean isTooLate(Call call) {
         long now = nowMillis();
         long joinedAt = now - call.elapsedMillis();
         long left = call.remainingMillis();
-        if (limit.isHalved() || backlog.isOverload(joinedAt, now)) {
-            return left < call.elapsedMillis() || backlog.isTooLate(joinedAt, left);
+        if (limit.isHalved() && left < call.elapsedMillis()) {
+            return true;
         }
         boolean areCallsComing = now - lastHeldAt < backlog.latency();
-        return areCallsComing && limit.get() < limit.max() && backlog.isTooLate(joinedAt, left);
+        return backlog.isTooLate(joinedAt, left)
+                && (backlog.isOverload(joinedAt, now) || (areCallsComing && limit.get() < limit.max()));
     }
 
     private long nowMillis() {

@@ -15,10 +15,10 @@ import io.kvorum.request.RequestFields;
 import io.kvorum.request.WriteRequest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 final class StartQueue {
     static final long LONG_TURN_MILLIS = 100;
 
-    /** No request is refused before it has waited this long. In an overload, only finishing ones wait longer. */
+    /** No request is refused before it has waited this long. Of those that come in an overload, only finishing ones wait longer. */
     static final long SHORT_WAIT_MILLIS = 200;
 
     /** An overload begins with the refusal of a request that has waited this long. */
@@ -46,13 +46,16 @@ final class StartQueue {
     private final Clock clock;
     private final int minStarts;
 
-    /** Writes with If-Match, such as renewals, releases and the results of {@code once}. They start first. */
-    private final Set<Waiter> finishing = new LinkedHashSet<>();
+    /** Earliest deadline first, so that a patient burst holds up no other request. */
+    private final TreeSet<Waiter> waiters = new TreeSet<>(
+            Comparator.<Waiter>comparingLong(waiter -> waiter.rank).thenComparingLong(waiter -> waiter.number));
 
-    private final Set<Waiter> beginning = new LinkedHashSet<>();
+    /** No request passes one of its own key. */
+    private final Map<String, KeyWaiters> ofKeys = new HashMap<>();
 
-    /** How many waiters have each key. No request passes one of its own key. */
-    private final Map<String, Integer> waitersOfKey = new HashMap<>();
+    private final long createdNanos;
+    private long arrivals;
+    private long lastArrivalNanos;
 
     /** The limit of starts in a turn. A long turn lowers it, and each request that ends adds one. */
     private int limit = MAX_STARTS;
@@ -64,22 +67,35 @@ final class StartQueue {
     private long turnBeganNanos;
     private long overloadEndsNanos;
 
+    /** How many requests of one key wait, and the highest rank that one of them has had. */
+    private record KeyWaiters(int count, long rank) {
+        KeyWaiters plus(KeyWaiters other) {
+            return new KeyWaiters(count + other.count, Math.max(rank, other.rank));
+        }
+
+        KeyWaiters minusOneOrNull() {
+            return count == 1 ? null : new KeyWaiters(count - 1, rank);
+        }
+    }
+
     private final class Waiter {
         final String key;
+        final long number = arrivals++;
         final long arrivedNanos = clock.nanoTime();
         final Promise<Void> turn = Promise.promise();
 
-        /** Refuses the request while a quarter of its time is left, wherever in the queue it is. */
-        final Scheduler.Cancellable timer;
+        /** When it should start at the latest, in milliseconds since {@link #createdNanos}; 0 to go first. */
+        final long rank;
 
-        Waiter(String key, long deadlineNanos) {
+        Scheduler.Cancellable timer;
+
+        Waiter(String key, long rank) {
             this.key = key;
-            long timeoutMillis = NANOSECONDS.toMillis(deadlineNanos - arrivedNanos);
-            timer = scheduler.after(Math.max(SHORT_WAIT_MILLIS, timeoutMillis * 3 / 4), () -> refuse(this));
+            this.rank = rank;
         }
 
         long waitedMillis() {
-            return NANOSECONDS.toMillis(clock.nanoTime() - arrivedNanos);
+            return millisSince(arrivedNanos);
         }
     }
 
@@ -87,7 +103,8 @@ final class StartQueue {
         this.scheduler = scheduler;
         this.clock = clock;
         this.minStarts = minStarts;
-        this.overloadEndsNanos = clock.nanoTime();
+        this.createdNanos = clock.nanoTime();
+        this.overloadEndsNanos = createdNanos;
     }
 
     /**
@@ -105,17 +122,25 @@ final class StartQueue {
     }
 
     private boolean isWaiting(String key) {
-        return !isEmpty() && waitersOfKey.containsKey(key);
+        return ofKeys.containsKey(key);
     }
 
     private <A> Future<A> start(String key, long deadlineNanos, WriteRequest writeOrNull, Supplier<Future<A>> handler) {
-        if (isEmpty() && hasRoom()) {
+        if (waiters.isEmpty() && hasRoom()) {
             return run(handler);
         }
-        Waiter waiter = new Waiter(key, deadlineNanos);
+        // Renewals, releases and the results of once are among the writes with If-Match.
         boolean isFinishing = writeOrNull != null && writeOrNull.options().contains(RequestFields.IF_MATCH);
-        (isFinishing && !isWaiting(key) ? finishing : beginning).add(waiter);
-        waitersOfKey.merge(key, 1, Integer::sum);
+        long timeoutMillis = -millisSince(deadlineNanos);
+        long patienceMillis =
+                isOverloaded() && !isFinishing ? SHORT_WAIT_MILLIS : Math.max(SHORT_WAIT_MILLIS, timeoutMillis * 3 / 4);
+        long rank = isFinishing ? 0 : millisSince(createdNanos) + patienceMillis;
+        Waiter waiter = new Waiter(
+                key,
+                ofKeys.merge(key, new KeyWaiters(1, rank), KeyWaiters::plus).rank());
+        waiters.add(waiter);
+        lastArrivalNanos = waiter.arrivedNanos;
+        waiter.timer = scheduler.after(patienceMillis, () -> endPatience(waiter, deadlineNanos));
         return waiter.turn.future().compose(turn -> {
             if (writeOrNull != null) {
                 writeOrNull.abandonment().throwIfAbandoned();
@@ -131,8 +156,8 @@ final class StartQueue {
         return message instanceof Write write ? write.request() : null;
     }
 
-    private boolean isEmpty() {
-        return finishing.isEmpty() && beginning.isEmpty();
+    private long millisSince(long nanos) {
+        return NANOSECONDS.toMillis(clock.nanoTime() - nanos);
     }
 
     /** Whether another request may start in this turn. If not, {@link #endTurn} is due. */
@@ -167,43 +192,44 @@ final class StartQueue {
 
     private void endTurn() {
         if (isLongTurn()) {
-            limit = isOverloaded() ? minStarts : Math.max(minStarts, started / 2);
+            limit = Math.max(minStarts, started / 2);
         }
         started = 0;
         isTurnTimed = false;
-        if (!isEmpty()) {
+        if (!waiters.isEmpty()) {
             timeTurn();
-            while (isOverloaded() && !beginning.isEmpty() && first(beginning).waitedMillis() > SHORT_WAIT_MILLIS) {
-                refuse(first(beginning));
-            }
-            while (!isEmpty() && hasRoom()) {
-                Waiter next = first(finishing.isEmpty() ? beginning : finishing);
-                remove(next);
-                next.turn.complete();
-            }
         }
-    }
-
-    private static Waiter first(Set<Waiter> waiters) {
-        return waiters.iterator().next();
+        while (!waiters.isEmpty() && hasRoom()) {
+            Waiter next = waiters.first();
+            remove(next);
+            next.turn.complete();
+        }
     }
 
     private void remove(Waiter waiter) {
         waiter.timer.cancel();
-        finishing.remove(waiter);
-        beginning.remove(waiter);
-        waitersOfKey.computeIfPresent(waiter.key, (key, count) -> count == 1 ? null : count - 1);
+        waiters.remove(waiter);
+        ofKeys.computeIfPresent(waiter.key, (key, ofKey) -> ofKey.minusOneOrNull());
     }
 
     private boolean isOverloaded() {
         return overloadEndsNanos - clock.nanoTime() > 0;
     }
 
-    private void refuse(Waiter late) {
-        remove(late);
-        if (isOverloaded() || late.waitedMillis() > LONG_WAIT_MILLIS) {
+    /** Once no more requests come, a refusal would make room for nobody. The rest of a burst may then use all of its time. */
+    private void endPatience(Waiter waiter, long deadlineNanos) {
+        if (!isOverloaded() && millisSince(lastArrivalNanos) > 2 * SHORT_WAIT_MILLIS) {
+            waiter.timer = scheduler.after(-millisSince(deadlineNanos), () -> refuse(waiter));
+            return;
+        }
+        if (isOverloaded() || waiter.waitedMillis() > LONG_WAIT_MILLIS) {
             overloadEndsNanos = clock.nanoTime() + MILLISECONDS.toNanos(CALM_MILLIS);
         }
+        refuse(waiter);
+    }
+
+    private void refuse(Waiter late) {
+        remove(late);
         late.turn.fail(new KvorumException(
                 FailureCode.OVERLOADED,
                 "The node has more requests than it can start in time; try again later",

@@ -47,7 +47,7 @@ final class BatchEntry {
     private record Proposal(Sibling last, Dot replaced) {
         /** No round after a chosen one can find the write that it has replaced. */
         boolean hasLostTo(Sibling found) {
-            return found != null && found.dot().equals(replaced);
+            return found != null && found.dot().equals(replaced) && !replaced.equals(Dot.NONE);
         }
     }
 

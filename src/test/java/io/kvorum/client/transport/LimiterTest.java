@@ -9,6 +9,7 @@ import io.kvorum.testing.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -139,14 +140,24 @@ class LimiterTest {
     }
 
     @Test
-    void in_an_overload_a_call_is_sent_only_with_half_of_its_timeout_left() {
-        capacity = 400;
-        offer(1600, 10);
+    void after_a_nodes_refusals_a_call_is_sent_only_with_half_of_its_timeout_left() {
+        capacity = 10;
+        Call refused = new Call();
+        IntStream.range(0, 6).forEach(refusal -> refused.ticket.overloaded());
 
-        List<Call> calls = offer(1600, 2);
+        List<Call> calls = burst(200);
 
         assertThat(count(calls, Outcome.SERVED)).isPositive();
         assertThat(calls).allMatch(call -> call.heldMillis <= TIMEOUT_MILLIS / 2);
+    }
+
+    @Test
+    void a_bulk_load_whose_calls_wait_for_most_of_their_time_loses_none() {
+        capacity = 1000;
+        offer(100, 1);
+        burst(3500);
+
+        assertThat(count(offer(1000, 10), Outcome.SERVED)).isEqualTo(10_000);
     }
 
     @Test

@@ -55,6 +55,7 @@ class StartQueueTest {
 
     private final List<BusMessage<?>> started = new ArrayList<>();
     private final List<Promise<Void>> running = new ArrayList<>();
+    private int keys;
 
     @Test
     void a_burst_starts_at_once_however_long_it_then_waits_for_disks_and_peers() {
@@ -96,10 +97,10 @@ class StartQueueTest {
     }
 
     @Test
-    void a_burst_may_wait_for_three_quarters_of_its_time() {
+    void a_burst_may_use_all_of_its_time_and_then_begins_no_overload() {
         haveLongTurn();
         List<Future<Void>> burst = reads(1_000, TIMEOUT_MILLIS);
-        endTurnsFor(1_375);
+        endTurnsFor(1_875);
         assertThat(burst).noneMatch(Future::failed);
 
         endTurnAfter(LONG_MILLIS);
@@ -107,17 +108,32 @@ class StartQueueTest {
                 .hasSize(1_000 - started.size())
                 .isNotEmpty()
                 .allMatch(refused -> codeOf(refused) == FailureCode.OVERLOADED);
+
+        List<Future<Void>> next = reads(100, TIMEOUT_MILLIS);
+        endTurnsFor(1_000);
+        assertThat(next).noneMatch(Future::failed);
+    }
+
+    /** Offers four times what starts, until the first request has been refused after three quarters of its time. */
+    private void beginOverload() {
+        haveLongTurn();
+        List<Future<Void>> offered = new ArrayList<>();
+        for (int turn = 0; turn < 100 && offered.stream().noneMatch(Future::failed); turn++) {
+            offered.addAll(reads(4 * MIN_STARTS, TIMEOUT_MILLIS));
+            endTurnAfter(LONG_MILLIS);
+        }
+        assertThat(offered.stream().filter(Future::failed).map(StartQueueTest::queuedMillis))
+                .containsOnly(1_500L);
     }
 
     @Test
     void a_standing_queue_is_kept_short_until_the_overload_has_ended() {
-        haveLongTurn();
-        reads(1_000, TIMEOUT_MILLIS);
-        endTurnsFor(1_550);
+        beginOverload();
+        endTurnsFor(TIMEOUT_MILLIS);
 
         List<Future<Void>> during = reads(200, TIMEOUT_MILLIS);
-        endTurnsFor(StartQueue.SHORT_WAIT_MILLIS + LONG_MILLIS);
-        assertThat(((KvorumException) during.get(199).cause()).facts()).containsEntry("queuedMs", 250L);
+        endTurnsFor(StartQueue.SHORT_WAIT_MILLIS);
+        assertThat(queuedMillis(during.get(199))).isEqualTo(250);
 
         reads(MIN_STARTS, TIMEOUT_MILLIS);
         Future<Void> renewal = start(new Write(put("a", IF_MATCH)));
@@ -131,15 +147,29 @@ class StartQueueTest {
     }
 
     @Test
-    void a_hurried_request_is_refused_in_time_and_causes_no_other_refusal() {
+    void a_patient_burst_holds_up_no_other_request_and_outlasts_an_overload() {
         haveLongTurn();
-        List<Future<Void>> patient = reads(150, TIMEOUT_MILLIS);
-        Future<Void> hurried = reads(1, 250).get(0);
-        endTurnsFor(200);
-        assertThat(codeOf(hurried)).isEqualTo(FailureCode.OVERLOADED);
+        List<Future<Void>> patient = reads(1_000, 30_000);
+        Write insert = new Write(put("a", INSERT));
+        start(insert);
+        endTurnAfter(LONG_MILLIS);
+        assertThat(started).contains(insert);
 
-        endTurnsFor(1_200);
+        beginOverload();
+        endTurnsFor(10_000);
         assertThat(patient).noneMatch(Future::failed);
+    }
+
+    @Test
+    void the_refusal_of_a_hurried_request_begins_no_overload() {
+        haveLongTurn();
+        List<Future<Void>> hurried = reads(100, 250);
+        endTurnsFor(200);
+        assertThat(codeOf(hurried.get(99))).isEqualTo(FailureCode.OVERLOADED);
+
+        List<Future<Void>> next = reads(100, TIMEOUT_MILLIS);
+        endTurnsFor(1_000);
+        assertThat(next).noneMatch(Future::failed);
     }
 
     @Test
@@ -212,7 +242,7 @@ class StartQueueTest {
 
     private List<Future<Void>> reads(int count, long timeoutMillis) {
         return IntStream.range(0, count)
-                .mapToObj(i -> start(new Read(new ReadRequest("k" + i, LINEARIZABLE, nanosIn(timeoutMillis)))))
+                .mapToObj(i -> start(new Read(new ReadRequest("k" + keys++, LINEARIZABLE, nanosIn(timeoutMillis)))))
                 .toList();
     }
 
@@ -233,5 +263,9 @@ class StartQueueTest {
 
     private static FailureCode codeOf(Future<?> failed) {
         return ((KvorumException) failed.cause()).code();
+    }
+
+    private static long queuedMillis(Future<?> refused) {
+        return (Long) ((KvorumException) refused.cause()).facts().get("queuedMs");
     }
 }
