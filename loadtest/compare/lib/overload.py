@@ -35,7 +35,7 @@ MEMBERSHIP = "join-leave"
 # The join comes first, so that the keys that it moves do not depend on how the other cells went.
 CELLS = {MEMBERSHIP: (JAVA, "add"), **{f"{source.name}-{op}": (source, op) for source in SOURCES for op in source.ops}}
 OPTIONS = ("cpu_percent", "capacity_seconds", "recovery_seconds")
-DEFAULTS = {"seconds": 20, "settle": 20, "warmup": 2, "keys": 20_000, "cpu_percent": 25, "capacity_seconds": 6, "recovery_seconds": 20}
+DEFAULTS = {"seconds": 20, "settle": 34, "warmup": 2, "keys": 20_000, "cpu_percent": 12, "capacity_seconds": 6, "recovery_seconds": 13}
 # Cold nodes with a small share would finish no call in such short phases.
 QUICK = {"keys": 200, "settle": 20, "cpu_percent": 80, "capacity_seconds": 2, "recovery_seconds": 2}
 # The optimizing compiler would use up the small share for minutes, and most of all on the paths that only an overload takes.
