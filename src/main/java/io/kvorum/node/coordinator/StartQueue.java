@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 
 /**
  * Keeps the turns of an overloaded event loop short. A turn that starts all that has arrived makes the next one longer
- * still, until the calls of peers time out behind it. So after a long turn only a few Paxos requests start in each,
+ * still, until the calls of peers time out behind it. So after a long turn only a few requests start in each,
  * and the others wait. A loop that waits for a disk or a peer turns at once, so nothing waits here for long.
  *
  * <p>As in CoDel, a burst may wait for most of its time, but a standing queue is kept short. Used on the home loop.
@@ -109,16 +109,21 @@ final class StartQueue {
 
     /**
      * Handles a client's request in this turn or a later one, or fails with OVERLOADED. What other nodes ask for has
-     * begun there, and never waits. A plain request is cheap, and its window is short, so it waits only behind its key.
+     * begun there, and never waits. A plain read is cheap, and the window of a plain write would run out, so those
+     * wait only behind their key.
      */
     <A> Future<A> start(BusMessage<?> message, Supplier<Future<A>> handler) {
         if (message instanceof Read read && (read.request().isLinearizable() || isWaiting(read.key()))) {
             return start(read.key(), read.request().deadlineNanos(), null, handler);
         }
         WriteRequest write = writeOrNull(message);
-        return write != null && !write.forwarded() && (write.needsPaxos() || isWaiting(write.key()))
+        return write != null && !write.forwarded() && (!hasWindow(write) || isWaiting(write.key()))
                 ? start(write.key(), write.deadlineNanos(), write, handler)
                 : handler.get();
+    }
+
+    private static boolean hasWindow(WriteRequest write) {
+        return write.options().contains(RequestFields.WINDOW);
     }
 
     private boolean isWaiting(String key) {

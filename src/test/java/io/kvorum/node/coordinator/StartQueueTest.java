@@ -17,6 +17,8 @@ import io.kvorum.request.WriteRequest;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.ManualScheduler;
 import io.kvorum.version.Value;
+import io.kvorum.version.Window;
+import io.kvorum.version.WriteId;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
@@ -182,20 +184,33 @@ class StartQueueTest {
     }
 
     @Test
-    void what_has_begun_and_plain_requests_go_first_but_none_passes_its_own_key() {
+    void what_has_begun_and_plain_reads_go_first_but_none_passes_its_own_key() {
         haveLongTurn();
         reads(MIN_STARTS, TIMEOUT_MILLIS);
         started.clear();
-        Write insert = new Write(put("a", INSERT));
-        Write plainBehind = new Write(put("a", RequestOptions.NONE));
+        Write put = new Write(put("a", RequestOptions.NONE));
+        Read readBehind = new Read(new ReadRequest("a", RequestOptions.NONE, nanosIn(300)));
         Write ifMatchBehind = new Write(put("a", IF_MATCH));
         Write renewal = new Write(put("b", IF_MATCH));
         Write forwarded = new Write(put("c", INSERT).asForwarded());
-        Write plain = new Write(put("d", RequestOptions.NONE));
-        List.of(insert, plainBehind, ifMatchBehind, renewal, forwarded, plain).forEach(this::start);
+        Read read = new Read(new ReadRequest("d", RequestOptions.NONE, nanosIn(TIMEOUT_MILLIS)));
+        List.of(put, readBehind, ifMatchBehind, renewal, forwarded, read).forEach(this::start);
         endTurnAfter(1);
 
-        assertThat(started).containsExactly(forwarded, plain, renewal, insert, plainBehind, ifMatchBehind);
+        assertThat(started).containsExactly(forwarded, read, renewal, put, readBehind, ifMatchBehind);
+    }
+
+    @Test
+    void a_put_with_a_window_does_not_wait() {
+        haveLongTurn();
+        reads(2 * MIN_STARTS, TIMEOUT_MILLIS);
+        RequestOptions attempt = RequestOptions.NONE
+                .with(RequestFields.ID, WriteId.parse("1000.00000-abc"))
+                .with(RequestFields.WINDOW, Window.parse("1000.00000-1200.00000"));
+        Write write = new Write(put("a", attempt));
+        start(write);
+
+        assertThat(started).contains(write);
     }
 
     @Test
