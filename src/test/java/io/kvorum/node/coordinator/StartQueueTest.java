@@ -205,8 +205,8 @@ class StartQueueTest {
         haveLongTurn();
         reads(2 * MIN_STARTS, TIMEOUT_MILLIS);
         RequestOptions attempt = RequestOptions.NONE
-                .with(RequestFields.ID, WriteId.parse("1000.00000-abc"))
-                .with(RequestFields.WINDOW, Window.parse("1000.00000-1200.00000"));
+                .with(RequestFields.ID, WriteId.parse("10000.00000-abc"))
+                .with(RequestFields.WINDOW, Window.parse("10000.00000-10200.00000"));
         Write write = new Write(put("a", attempt));
         start(write);
 
