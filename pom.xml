@@ -59,11 +59,11 @@
     <logback.version>1.6.10</logback.version>
     <slf4j.version>2.0.20</slf4j.version>
     <micrometer.version>1.18.1</micrometer.version>
-    <hash4j.version>0.31.0</hash4j.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <fastcsv.version>4.4.0</fastcsv.version>
+    <hash4j.version>0.32.0</hash4j.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <fastcsv.version>4.4.1</fastcsv.version>
     <commons-io.version>2.22.0</commons-io.version>
-    <jna.version>5.18.1</jna.version>
+    <jna.version>5.19.1</jna.version>
     <!-- Not 10.28.0, which loses rows of a list that changes. -->
     <preact.version>10.27.2</preact.version>
     <uplot.version>1.6.30</uplot.version>
@@ -76,11 +76,13 @@
     <jmh.version>1.37</jmh.version>
     <lincheck.version>3.7</lincheck.version>
 
+    <!-- Later versions need Java 21. -->
     <error-prone.version>2.42.0</error-prone.version>
     <palantir-java-format.version>2.88.0</palantir-java-format.version>
   </properties>
 
   <build>
+    <!-- The plugins must run on Debian 12's Maven 3.8, which the latest versions of several do not. -->
     <pluginManagement>
       <plugins>
         <plugin>
@@ -163,12 +165,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
           <configuration>
             <!-- Most repositories accept a version only once, so a failed build must upload nothing. -->
             <deployAtEnd>true</deployAtEnd>
@@ -178,7 +180,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
         </plugin>
         <!-- Names, licences and addresses of the libraries that a jar holds. -->
         <plugin>
@@ -195,6 +197,8 @@
                 <excludedScopes>test,provided</excludedScopes>
                 <outputDirectory>${project.build.directory}/licenses</outputDirectory>
                 <thirdPartyFilename>THIRD-PARTY.txt</thirdPartyFilename>
+                <!-- Otherwise the list stays as it is when a version changes in this parent. -->
+                <force>true</force>
               </configuration>
             </execution>
           </executions>

@@ -24,7 +24,7 @@
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <version>3.1.10</version>
+      <version>3.3.1</version>
     </dependency>
     <!-- Or any other logger for SLF4J. -->
     <dependency>

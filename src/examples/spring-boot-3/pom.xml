@@ -29,7 +29,7 @@
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-spring</artifactId>
-      <version>6.6.1</version>
+      <version>6.10.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

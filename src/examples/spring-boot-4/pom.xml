@@ -29,7 +29,7 @@
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-spring</artifactId>
-      <version>7.10.1</version>
+      <version>7.12.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -46,7 +46,7 @@
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-context</artifactId>
-      <version>5.0.5</version>
+      <version>5.0.6</version>
     </dependency>
 
     <dependency>

@@ -19,7 +19,7 @@ import org.rocksdb.util.Environment;
 
 /** Loads RocksDB, which is optional. JNI binds to the names of its classes, so no jar of Kvorum holds a relocated copy. */
 final class RocksLibrary {
-    static final String ARTIFACT = "org.rocksdb:rocksdbjni:11.8.1";
+    static final String ARTIFACT = "org.rocksdb:rocksdbjni:11.14.0";
 
     private static final long UNPACKED_BYTES = 32L << 20;
 

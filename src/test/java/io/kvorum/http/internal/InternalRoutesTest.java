@@ -36,6 +36,7 @@ import io.kvorum.replication.purge.PurgeRequest;
 import io.kvorum.replication.purge.PurgeRequest.Tombstone;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
+import io.kvorum.testing.NoOpLevelPorts;
 import io.kvorum.testing.RawHttp;
 import io.kvorum.testing.Requests;
 import io.kvorum.version.MalformedRecordException;
@@ -79,6 +80,7 @@ class InternalRoutesTest {
     void mergeEverything() {
         api.asked.clear();
         api.incarnations = null;
+        api.levels = NoOpLevelPorts.levelOne("node1");
         api.storage = message -> Future.succeededFuture(
                 new MergeResults(Collections.nCopies(((Merge) message).records().size(), Optional.empty())));
         api.coordinator = message -> Future.succeededFuture(null);
