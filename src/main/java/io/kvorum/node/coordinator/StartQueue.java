@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 final class StartQueue {
     static final long LONG_TURN_MILLIS = 100;
 
-    /** No request is refused before it has waited this long. Of those that come in an overload, only finishing ones wait longer. */
+    /** No request is refused before it has waited this long. In an overload, only finishing and plain writes wait longer. */
     static final long SHORT_WAIT_MILLIS = 200;
 
     /** An overload begins with the refusal of a request that has waited this long. */
@@ -136,9 +136,12 @@ final class StartQueue {
         }
         // Renewals, releases and the results of once are among the writes with If-Match.
         boolean isFinishing = writeOrNull != null && writeOrNull.options().contains(RequestFields.IF_MATCH);
+        // Plain writes come from bulk loaders and scripts, which rarely retry and do not slow down.
+        boolean isPlain = writeOrNull != null && !writeOrNull.needsPaxos();
         long timeoutMillis = -millisSince(deadlineNanos);
-        long patienceMillis =
-                isOverloaded() && !isFinishing ? SHORT_WAIT_MILLIS : Math.max(SHORT_WAIT_MILLIS, timeoutMillis * 3 / 4);
+        long patienceMillis = isOverloaded() && !isFinishing && !isPlain
+                ? SHORT_WAIT_MILLIS
+                : Math.max(SHORT_WAIT_MILLIS, timeoutMillis * 3 / 4);
         long rank = isFinishing ? 0 : millisSince(createdNanos) + patienceMillis;
         Waiter waiter = new Waiter(
                 key,

@@ -149,6 +149,17 @@ class StartQueueTest {
     }
 
     @Test
+    void a_plain_write_keeps_its_time_in_an_overload() {
+        beginOverload();
+        Future<Void> insert = start(new Write(put("a", INSERT)));
+        Future<Void> plain = start(new Write(put("b", RequestOptions.NONE)));
+        endTurnAfter(1_000);
+
+        assertThat(codeOf(insert)).isEqualTo(FailureCode.OVERLOADED);
+        assertThat(plain.failed()).isFalse();
+    }
+
+    @Test
     void a_patient_burst_holds_up_no_other_request_and_outlasts_an_overload() {
         haveLongTurn();
         List<Future<Void>> patient = reads(1_000, 30_000);
