@@ -52,7 +52,8 @@ final class StrictReader extends Reader {
                 ? ". If the whole file is in another encoding, specify that, for example --encoding windows-1252"
                 : "";
         return new IOException("line " + line + " is not valid " + charset
-                + ", so neither it nor any later line was written. Correct that line" + otherwise);
+                + ". Nothing from that line on was written, and some earlier lines may be missing too. Correct it, and run"
+                + " the command again" + otherwise);
     }
 
     @Override
