@@ -17,7 +17,9 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
@@ -31,7 +33,7 @@ import java.util.function.Supplier;
 final class StartQueue {
     static final long LONG_TURN_MILLIS = 100;
 
-    /** No request is refused before it has waited this long. In an overload, only finishing and plain writes wait longer. */
+    /** No request is refused before it has waited this long. In an overload, only finishing and plain ones wait longer. */
     static final long SHORT_WAIT_MILLIS = 200;
 
     /** An overload begins with the refusal of a request that has waited this long. */
@@ -50,8 +52,8 @@ final class StartQueue {
     private final TreeSet<Waiter> waiters = new TreeSet<>(
             Comparator.<Waiter>comparingLong(waiter -> waiter.rank).thenComparingLong(waiter -> waiter.number));
 
-    /** No request passes one of its own key. */
-    private final Map<String, KeyWaiters> ofKeys = new HashMap<>();
+    /** No request passes one of its own key. When its turn comes, it lends that to the earlier ones, however patient they are. */
+    private final Map<String, Set<Waiter>> ofKeys = new HashMap<>();
 
     private final long createdNanos;
     private long arrivals;
@@ -67,17 +69,6 @@ final class StartQueue {
     private long turnBeganNanos;
     private long overloadEndsNanos;
 
-    /** How many requests of one key wait, and the highest rank that one of them has had. */
-    private record KeyWaiters(int count, long rank) {
-        KeyWaiters plus(KeyWaiters other) {
-            return new KeyWaiters(count + other.count, Math.max(rank, other.rank));
-        }
-
-        KeyWaiters minusOneOrNull() {
-            return count == 1 ? null : new KeyWaiters(count - 1, rank);
-        }
-    }
-
     private final class Waiter {
         final String key;
         final long number = arrivals++;
@@ -87,11 +78,15 @@ final class StartQueue {
         /** When it should start at the latest, in milliseconds since {@link #createdNanos}; 0 to go first. */
         final long rank;
 
+        /** Whether it waits only behind its key, and so needs no room in a turn. */
+        final boolean isCheap;
+
         Scheduler.Cancellable timer;
 
-        Waiter(String key, long rank) {
+        Waiter(String key, long rank, boolean isCheap) {
             this.key = key;
             this.rank = rank;
+            this.isCheap = isCheap;
         }
 
         long waitedMillis() {
@@ -114,11 +109,12 @@ final class StartQueue {
      */
     <A> Future<A> start(BusMessage<?> message, Supplier<Future<A>> handler) {
         if (message instanceof Read read && (read.request().isLinearizable() || isWaiting(read.key()))) {
-            return start(read.key(), read.request().deadlineNanos(), null, handler);
+            boolean isCheap = !read.request().isLinearizable();
+            return start(read.key(), read.request().deadlineNanos(), null, isCheap, handler);
         }
         WriteRequest write = writeOrNull(message);
         return write != null && !write.forwarded() && (!hasWindow(write) || isWaiting(write.key()))
-                ? start(write.key(), write.deadlineNanos(), write, handler)
+                ? start(write.key(), write.deadlineNanos(), write, hasWindow(write), handler)
                 : handler.get();
     }
 
@@ -130,7 +126,8 @@ final class StartQueue {
         return ofKeys.containsKey(key);
     }
 
-    private <A> Future<A> start(String key, long deadlineNanos, WriteRequest writeOrNull, Supplier<Future<A>> handler) {
+    private <A> Future<A> start(
+            String key, long deadlineNanos, WriteRequest writeOrNull, boolean isCheap, Supplier<Future<A>> handler) {
         if (waiters.isEmpty() && hasRoom()) {
             return run(handler);
         }
@@ -138,22 +135,22 @@ final class StartQueue {
         boolean isFinishing = writeOrNull != null && writeOrNull.options().contains(RequestFields.IF_MATCH);
         // Plain writes come from bulk loaders and scripts, which rarely retry and do not slow down.
         boolean isPlain = writeOrNull != null && !writeOrNull.needsPaxos();
+        boolean isUrgent = isFinishing || isCheap;
         long timeoutMillis = -millisSince(deadlineNanos);
-        long patienceMillis = isOverloaded() && !isFinishing && !isPlain
+        long patienceMillis = isOverloaded() && !isUrgent && !isPlain
                 ? SHORT_WAIT_MILLIS
                 : Math.max(SHORT_WAIT_MILLIS, timeoutMillis * 3 / 4);
-        long rank = isFinishing ? 0 : millisSince(createdNanos) + patienceMillis;
-        Waiter waiter = new Waiter(
-                key,
-                ofKeys.merge(key, new KeyWaiters(1, rank), KeyWaiters::plus).rank());
+        long dueMillis = millisSince(createdNanos) + (isUrgent ? SHORT_WAIT_MILLIS : patienceMillis);
+        Waiter waiter = new Waiter(key, isFinishing && !isWaiting(key) ? 0 : dueMillis, isCheap);
         waiters.add(waiter);
+        ofKeys.computeIfAbsent(key, first -> new LinkedHashSet<>()).add(waiter);
         lastArrivalNanos = waiter.arrivedNanos;
         waiter.timer = scheduler.after(patienceMillis, () -> endPatience(waiter, deadlineNanos));
         return waiter.turn.future().compose(turn -> {
             if (writeOrNull != null) {
                 writeOrNull.abandonment().throwIfAbandoned();
             }
-            return run(handler);
+            return isCheap ? handler.get() : run(handler);
         });
     }
 
@@ -208,16 +205,37 @@ final class StartQueue {
             timeTurn();
         }
         while (!waiters.isEmpty() && hasRoom()) {
-            Waiter next = waiters.first();
-            remove(next);
-            next.turn.complete();
+            String key = waiters.first().key;
+            startFirstOf(key);
+            startCheapOf(key);
+        }
+    }
+
+    private Waiter firstOf(String key) {
+        return ofKeys.get(key).iterator().next();
+    }
+
+    private void startFirstOf(String key) {
+        Waiter next = firstOf(key);
+        remove(next);
+        next.turn.complete();
+    }
+
+    /** If these waited for room, the further reads of a popular key would queue behind them for as long as the overload lasts. */
+    private void startCheapOf(String key) {
+        while (isWaiting(key) && firstOf(key).isCheap) {
+            startFirstOf(key);
         }
     }
 
     private void remove(Waiter waiter) {
         waiter.timer.cancel();
         waiters.remove(waiter);
-        ofKeys.computeIfPresent(waiter.key, (key, ofKey) -> ofKey.minusOneOrNull());
+        Set<Waiter> ofKey = ofKeys.get(waiter.key);
+        ofKey.remove(waiter);
+        if (ofKey.isEmpty()) {
+            ofKeys.remove(waiter.key);
+        }
     }
 
     private boolean isOverloaded() {
@@ -242,5 +260,6 @@ final class StartQueue {
                 FailureCode.OVERLOADED,
                 "The node has more requests than it can start in time; try again later",
                 Map.of("queuedMs", late.waitedMillis())));
+        startCheapOf(late.key);
     }
 }

@@ -160,6 +160,36 @@ class StartQueueTest {
     }
 
     @Test
+    void a_patient_write_holds_up_neither_a_read_nor_a_renewal_of_its_key() {
+        beginOverload();
+        endTurnsFor(TIMEOUT_MILLIS);
+        reads(4 * MIN_STARTS, TIMEOUT_MILLIS);
+        List<BusMessage<?>> ofKey = List.of(
+                new Write(WriteRequest.put("a", Value.text("v"), RequestOptions.NONE, nanosIn(30_000))),
+                plainRead("a"),
+                new Write(put("a", IF_MATCH)));
+        ofKey.forEach(this::start);
+        for (int turn = 0; turn < 4; turn++) {
+            reads(4 * MIN_STARTS, TIMEOUT_MILLIS);
+            endTurnAfter(LONG_MILLIS);
+        }
+
+        assertThat(started).containsSubsequence(ofKey);
+    }
+
+    @Test
+    void plain_reads_start_with_the_write_that_they_have_waited_for() {
+        haveLongTurn();
+        reads(MIN_STARTS, TIMEOUT_MILLIS);
+        started.clear();
+        start(new Write(put("a", INSERT)));
+        IntStream.range(0, 100).forEach(i -> start(plainRead("a")));
+        endTurnAfter(1);
+
+        assertThat(started).hasSize(101);
+    }
+
+    @Test
     void a_patient_burst_holds_up_no_other_request_and_outlasts_an_overload() {
         haveLongTurn();
         List<Future<Void>> patient = reads(1_000, 30_000);
@@ -270,6 +300,10 @@ class StartQueueTest {
         return IntStream.range(0, count)
                 .mapToObj(i -> start(new Read(new ReadRequest("k" + keys++, LINEARIZABLE, nanosIn(timeoutMillis)))))
                 .toList();
+    }
+
+    private Read plainRead(String key) {
+        return new Read(new ReadRequest(key, RequestOptions.NONE, nanosIn(TIMEOUT_MILLIS)));
     }
 
     private WriteRequest put(String key, RequestOptions options) {
