@@ -6,6 +6,7 @@ import io.kvorum.request.ListEntry;
 import io.kvorum.request.WatchEvent.Put;
 import io.kvorum.storage.journal.Fingerprint;
 import io.kvorum.version.Expiry;
+import io.kvorum.version.Receipts;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
 import java.util.ArrayList;
@@ -180,7 +181,9 @@ final class ViewKeys {
     }
 
     private void cache(ViewKey key, Versioned shown) {
-        key.putWithValues = new Put(new ListEntry(key.key, key.put.entry().values(), shown), key.put.etag());
+        // Receipts are not counted, and may hold a taken value of any size.
+        Versioned kept = shown.siblings().size() == 1 ? Receipts.stripped(shown) : shown;
+        key.putWithValues = new Put(new ListEntry(key.key, key.put.entry().values(), kept), key.put.etag());
         cached.add(key);
         cachedBytes += valueBytes(key);
         count(valueBytes(key));
