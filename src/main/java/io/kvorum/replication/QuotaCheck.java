@@ -15,6 +15,7 @@ import io.kvorum.storage.quota.Quotas;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.ContextToken;
 import io.kvorum.version.Expiry;
+import io.kvorum.version.Receipts;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
@@ -89,17 +90,24 @@ final class QuotaCheck {
                         FailureCode.WRITE_QUORUM_UNAVAILABLE,
                         "Cannot check the quota because the key could not be read. " + failure.getMessage())))
                 .map(seen -> {
-                    // If the key was written after the retry's id was issued, that may have been an earlier attempt.
-                    // The Paxos round then answers the retry from its receipt.
-                    if (!isRepeat || !wasWrittenSince(request.attempt(), seen.versioned())) {
+                    if (!mayHaveReceipt(request.attempt(), seen.versioned())) {
                         requireRoom(request, seen.versioned());
                     }
                     return null;
                 });
     }
 
-    private static boolean wasWrittenSince(Attempt attempt, Versioned seen) {
-        return seen.latest().compareTo(attempt.id().birth()) >= 0;
+    /**
+     * Whether a Paxos round may answer the write from a receipt. If the key was written after a retry's id was issued, that may have
+     * been an earlier attempt. A first attempt may be a proxy's copy.
+     */
+    private static boolean mayHaveReceipt(Attempt attemptOrNull, Versioned seen) {
+        if (attemptOrNull == null) {
+            return false;
+        }
+        return attemptOrNull.first()
+                ? Receipts.isIn(seen.last(), attemptOrNull.id())
+                : seen.latest().compareTo(attemptOrNull.id().birth()) >= 0;
     }
 
     private void requireRoom(WriteRequest request, Versioned seen) {

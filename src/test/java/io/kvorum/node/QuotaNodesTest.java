@@ -174,6 +174,20 @@ class QuotaNodesTest extends CliTest {
     }
 
     @Test
+    void the_copy_of_an_insert_gets_its_result_although_the_taken_value_fills_the_quota(@TempDir Path directory) {
+        try (TestNodes one = new TestNodes(directory).withLongTimeouts().with("storage.quotas=k=20000")) {
+            one.start("node1");
+            String url = one.url("node1", "/kv/k");
+            String insert = url + "?first=true&" + id();
+            String etag = Http.put(insert, ENTRY, "If-None-Match", "*").header("ETag");
+            assertThat(Http.delete(url + "?take=true&" + id()).status()).isEqualTo(200);
+
+            Response copy = Http.put(insert, ENTRY, "If-None-Match", "*");
+            assertThat(copy.header("ETag")).as(copy.body()).isNotNull().isEqualTo(etag);
+        }
+    }
+
+    @Test
     void a_write_that_adds_a_sibling_grows_and_one_that_replaces_it_does_not(@TempDir Path directory) {
         try (TestNodes one =
                 new TestNodes(directory).withLongTimeouts().with("conflicts=siblings", "storage.quotas=k=10")) {
