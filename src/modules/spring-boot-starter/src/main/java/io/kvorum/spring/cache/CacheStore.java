@@ -176,12 +176,25 @@ final class CacheStore {
      * come first, or the cluster refuses.
      */
     Optional<Lease> lease(CacheKey key) {
-        return unlessRefused(() -> {
+        return unlessOverloaded(() -> unlessRefused(() -> {
             Found found = find(key, ReadOptions.DEFAULT);
             Entry held = found.entry()
                     .orElseGet(() -> kv.put(prefix + found.slot().name(), CacheSlot.lease(), PLACEHOLDER.ifAbsent()));
             return new Lease(found.slot(), held.etag());
-        });
+        }));
+    }
+
+    /** For a call that only serves to store a value. Unlike an outage, an overload refuses some calls and serves the others. */
+    private <T> Optional<T> unlessOverloaded(Supplier<Optional<T>> call) {
+        try {
+            return call.get();
+        } catch (UnavailableException e) {
+            if (!e.code().equals("overloaded")) {
+                throw e;
+            }
+            log.skipped("could not store a value because of an overload", e);
+            return Optional.empty();
+        }
     }
 
     /** Stores the value if the lease still holds, and returns whether it did. */
@@ -223,7 +236,7 @@ final class CacheStore {
     boolean expects(CacheKey key, byte[] value) {
         Futures.join(settled(Stream.ofNullable(pending.get(key.withoutFields()))));
         CacheSlot slot = CacheSlot.primary(key);
-        Optional<Entry> found = kv.getEntry(prefix + slot.name());
+        Optional<Entry> found = unlessOverloaded(() -> kv.getEntry(prefix + slot.name()));
         return found.filter(entry -> slot.isPlaceholder(entry, value)).isPresent()
                 || slot.unwrap(found)
                         .filter(bytes -> Arrays.equals(bytes, value))

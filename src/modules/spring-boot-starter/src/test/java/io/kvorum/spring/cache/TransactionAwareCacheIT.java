@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.api.Kvorum;
+import io.kvorum.api.UnavailableException;
+import io.kvorum.spring.Clients;
 import io.kvorum.spring.SharedNode;
 import java.io.File;
 import java.lang.reflect.Proxy;
@@ -34,6 +36,7 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.ReflectionUtils;
 
 @Tag("medium")
 class TransactionAwareCacheIT {
@@ -381,6 +384,43 @@ class TransactionAwareCacheIT {
         });
 
         assertThat(other.get(1)).isNull();
+    }
+
+    /** The cache of a server whose blocking calls of this method are refused in an overload. */
+    private Cache refusing(String refused) throws ReflectiveOperationException {
+        UnavailableException overloaded = ReflectionUtils.accessibleConstructor(
+                        UnavailableException.class, String.class, String.class, String.class, Throwable.class)
+                .newInstance("overloaded", "Busy", null, null);
+        return cacheOf(Clients.intercepted(KV, (method, call) -> {
+            if (method.equals(refused)) {
+                throw overloaded;
+            }
+            return call.get();
+        }));
+    }
+
+    @Test
+    void lease_that_an_overload_refuses_fails_no_call() throws ReflectiveOperationException {
+        Cache busy = refusing("put");
+
+        transaction(true, () -> assertThat(busy.get(1, () -> "tea")).isEqualTo("tea"));
+
+        assertThat(other.get(1)).isNull();
+    }
+
+    @Test
+    void commit_evicts_even_if_an_overload_refuses_its_reads() throws ReflectiveOperationException {
+        Cache busy = refusing("getEntry");
+
+        transaction(true, () -> {
+            busy.evict(1);
+            busy.put(2, "new");
+            putElsewhere(1, "old");
+            putElsewhere(2, "old");
+        });
+
+        assertThat(other.get(1)).isNull();
+        assertThat(other.get(2)).isNull();
     }
 
     @Test
