@@ -10,6 +10,7 @@ import io.kvorum.client.PutOptions;
 import io.kvorum.client.RejectedException;
 import io.kvorum.client.UnavailableException;
 import io.kvorum.client.UnknownOutcomeException;
+import io.kvorum.client.UrgentCalls;
 import io.kvorum.client.WatchEvent;
 import io.kvorum.client.WatchOptions;
 import io.kvorum.client.WatchStream;
@@ -29,6 +30,10 @@ final class KvStore implements SharedStore {
     private static final PutOptions MAJORITY = PutOptions.DEFAULT.w("quorum");
 
     private final KvClient client;
+
+    /** For all that a renewal or release sends. It must not wait behind the application's maps and counters. */
+    private final KvClient urgent;
+
     private final String root;
     private final String lockRoot;
 
@@ -37,6 +42,7 @@ final class KvStore implements SharedStore {
 
     KvStore(KvClient client, String clusterName) {
         this.client = client;
+        this.urgent = client instanceof UrgentCalls calls ? calls.urgent() : client;
         this.root = "vertx/" + clusterName + "/";
         this.lockRoot = LOCK_PREFIX + clusterName + "/";
     }
@@ -47,16 +53,16 @@ final class KvStore implements SharedStore {
 
     @Override
     public Future<Read> get(String key) {
-        return get(key, GetOptions.DEFAULT.r("quorum"));
+        return get(client, key, GetOptions.DEFAULT.r("quorum"));
     }
 
     @Override
     public Future<Read> getLinearizable(String key) {
-        return get(key, GetOptions.DEFAULT.linearizable());
+        return get(urgent, key, GetOptions.DEFAULT.linearizable());
     }
 
-    private Future<Read> get(String key, GetOptions options) {
-        return client.get(path(key), options)
+    private Future<Read> get(KvClient sender, String key, GetOptions options) {
+        return sender.get(path(key), options)
                 .map(read -> read.found() ? new Read(document(read), read.etag()) : Read.ABSENT);
     }
 
@@ -90,7 +96,8 @@ final class KvStore implements SharedStore {
     @Override
     public Future<Written> compareAndSet(String key, String etag, JsonObject value, Duration ttl) {
         PutOptions condition = etag == null ? MAJORITY.ifAbsent() : MAJORITY.ifMatch(etag);
-        return client.put(path(key), Value.json(ManagerJson.text(value)), ttl == null ? condition : condition.ttl(ttl))
+        KvClient sender = etag == null ? client : urgent;
+        return sender.put(path(key), Value.json(ManagerJson.text(value)), ttl == null ? condition : condition.ttl(ttl))
                 .map(put -> new Written(put.etag(), packed(put.timestamp())))
                 .recover(failure -> ifOvertaken(failure, null));
     }
@@ -103,7 +110,7 @@ final class KvStore implements SharedStore {
 
     @Override
     public Future<Boolean> compareAndDelete(String key, String etag) {
-        return client.remove(path(key), etag).map(true).recover(failure -> ifOvertaken(failure, false));
+        return urgent.remove(path(key), etag).map(true).recover(failure -> ifOvertaken(failure, false));
     }
 
     private static <T> Future<T> ifOvertaken(Throwable failure, T result) {

@@ -2,7 +2,11 @@ package io.kvorum.vertx.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.client.KvClient;
+import io.kvorum.client.UrgentCalls;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -259,5 +263,27 @@ class LocksTest {
         cluster.await(Future.all(IntStream.range(0, 1_000)
                 .mapToObj(i -> holder.locks.acquire("job" + i, 10_000))
                 .toList()));
+    }
+
+    /** Each call fails with the name of the view that it was made on. */
+    private static KvClient failingAs(String view) {
+        Class<?>[] types = {KvClient.class, UrgentCalls.class};
+        return (KvClient) Proxy.newProxyInstance(
+                KvClient.class.getClassLoader(),
+                types,
+                (proxy, method, arguments) -> method.getDeclaringClass() == UrgentCalls.class
+                        ? failingAs("urgent")
+                        : Future.failedFuture(view));
+    }
+
+    @Test
+    void renewals_and_releases_pass_the_backlog_of_the_client_but_new_locks_do_not() {
+        KvStore store = new KvStore(failingAs("ordinary"), "shop");
+        JsonObject value = new JsonObject();
+
+        assertThat(store.getLinearizable("lock:a").cause()).hasMessage("urgent");
+        assertThat(store.compareAndSet("lock:a", "etag", value).cause()).hasMessage("urgent");
+        assertThat(store.compareAndDelete("lock:a", "etag").cause()).hasMessage("urgent");
+        assertThat(store.compareAndSet("lock:a", null, value).cause()).hasMessage("ordinary");
     }
 }
