@@ -170,7 +170,7 @@ public final class KvSessionStore implements SessionStore {
     private Future<Void> prolong(String key, Duration ttl) {
         return client.expire(key, ttl)
                 .<Void>mapEmpty()
-                .recover(failure -> KvSessionWriter.is(failure, FailureCode.NOT_FOUND)
+                .recover(failure -> OnceKey.is(failure, FailureCode.NOT_FOUND)
                         ? Future.succeededFuture()
                         : Future.failedFuture(failure));
     }

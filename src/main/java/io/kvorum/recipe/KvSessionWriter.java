@@ -1,10 +1,11 @@
 package io.kvorum.recipe;
 
+import static io.kvorum.recipe.OnceKey.is;
+
 import io.kvorum.client.ConditionFailedException;
 import io.kvorum.client.DeleteOptions;
 import io.kvorum.client.GetResult;
 import io.kvorum.client.KvClient;
-import io.kvorum.client.KvClientException;
 import io.kvorum.client.PutOptions;
 import io.kvorum.client.UnknownOutcomeException;
 import io.kvorum.failure.FailureCode;
@@ -13,7 +14,6 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -39,6 +39,8 @@ final class KvSessionWriter {
 
     /** The hash in the marker that this writer has replaced, or null. Its request may still be the one that deletes the old id. */
     private String rival;
+
+    private boolean mayHaveDeletedOldId;
 
     KvSessionWriter(KvClient client, KvSessionKeys keys, KvSession.Save save, Duration ttl) {
         this.client = client;
@@ -105,10 +107,6 @@ final class KvSessionWriter {
                 .recover(failure -> is(failure, FailureCode.NEEDS_LWW) ? plainly.get() : Future.failedFuture(failure));
     }
 
-    static boolean is(Throwable failure, FailureCode code) {
-        return failure instanceof KvClientException refusal && refusal.code().equals(Optional.of(code));
-    }
-
     /**
      * Succeeds if a put of unknown outcome was applied. Only the client can repeat it safely: a second put would report success while
      * the first is still under way, and could restore the session after a logout.
@@ -127,6 +125,9 @@ final class KvSessionWriter {
     private Future<Void> changeId(int attemptsLeft) {
         return client.get(keys.of(base.id())).compose(old -> {
             Map<String, Buffer> stored = items(old);
+            if (stored == null && mayHaveDeletedOldId) {
+                return Future.succeededFuture();
+            }
             if (stored == null) {
                 return successor(KvSessionKeys.hash(base.id()), MAX_MARKERS)
                         .compose(items -> copy(changes.applyToSurvivors(items)));
@@ -161,17 +162,21 @@ final class KvSessionWriter {
     }
 
     private Future<Void> deleteUnchanged(GetResult old) {
-        Supplier<Future<Void>> plainly =
-                () -> Retries.of(() -> client.delete(old.key())).mapEmpty();
+        Supplier<Future<Void>> plainly = () -> Retries.of(() -> delete(old, DeleteOptions.DEFAULT));
         if (old.siblings().size() > 1) {
             return plainly.get();
         }
         // After an unknown outcome, a missing key would look like a logout.
-        return client.delete(old.key(), DeleteOptions.DEFAULT.ifMatch(old.etag()))
-                .<Void>mapEmpty()
+        return delete(old, DeleteOptions.DEFAULT.ifMatch(old.etag()))
                 .recover(failure -> is(failure, FailureCode.NEEDS_LWW) || failure instanceof UnknownOutcomeException
                         ? plainly.get()
                         : Future.failedFuture(failure));
+    }
+
+    private Future<Void> delete(GetResult old, DeleteOptions options) {
+        return client.delete(old.key(), options)
+                .andThen(deleted -> mayHaveDeletedOldId |= deleted.cause() instanceof UnknownOutcomeException)
+                .mapEmpty();
     }
 
     /** The items of the session at the end of the markers that begin at this hash. None if it has ended. */

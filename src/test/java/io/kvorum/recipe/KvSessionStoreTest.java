@@ -17,6 +17,9 @@ import io.kvorum.client.MemoryKvClient.Fault;
 import io.kvorum.client.PutOptions;
 import io.kvorum.client.PutResult;
 import io.kvorum.client.UnknownOutcomeException;
+import io.kvorum.client.protocol.Exceptions;
+import io.kvorum.client.protocol.Failure;
+import io.kvorum.failure.FailureCode;
 import io.kvorum.testing.Http;
 import io.kvorum.testing.OneNode;
 import io.kvorum.testing.TestNodes;
@@ -27,6 +30,7 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.Session;
 import io.vertx.ext.web.handler.BasicAuthHandler;
 import io.vertx.ext.web.handler.SessionHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,6 +39,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -177,6 +182,29 @@ class KvSessionStoreTest {
 
         assertThat(changeIdOvertakenBy(new KvSessionWriter(NODE.client(), keys, winner, Duration.ofMinutes(1))::run))
                 .containsOnlyKeys("user");
+    }
+
+    @Test
+    void a_change_of_id_does_not_take_its_own_delete_for_a_logout() {
+        AtomicInteger deletes = new AtomicInteger();
+        Throwable unanswered = Exceptions.unknownOutcome(Failure.ofSentWrite("No response"));
+        Throwable shed = Exceptions.unavailable(Failure.of(FailureCode.OVERLOADED, "Not sent"));
+        KvClient overloaded = (KvClient) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {KvClient.class}, (proxy, method, arguments) -> {
+                    if (!method.getName().equals("delete")) {
+                        return method.invoke(NODE.client(), arguments);
+                    }
+                    return deletes.getAndIncrement() > 0
+                            ? Future.failedFuture(shed)
+                            : NODE.client()
+                                    .delete((String) arguments[0])
+                                    .transform(any -> Future.failedFuture(unanswered));
+                });
+        Session login = read().regenerateId().put("role", "admin");
+
+        await(KvSessionStore.create(NODE.vertx(), overloaded, "app").delete(login.oldId()));
+
+        assertThat(await(store.get(login.id())).data()).containsOnlyKeys("user", "role");
     }
 
     @Test
