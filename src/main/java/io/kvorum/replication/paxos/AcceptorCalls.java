@@ -203,7 +203,7 @@ final class AcceptorCalls {
                         .send(node, message, ports.nanosIn(context.settings().peerTimeoutMillis()));
         return call.transform((response, failure) -> {
             Vote vote = failure == null ? response : Vote.Failed.of(failure);
-            context.combining().heard(node, message, vote, ports.clock().nanoTime() - sentNanos);
+            context.combining().heard(node, vote, ports.clock().nanoTime() - sentNanos);
             observer.accept(node, vote);
             noteRefusal(node, message, vote);
             if (showsFullReplica(vote)) {
