@@ -144,6 +144,8 @@ class Once:
                     self._forgo_result("was interrupted")
                 elif reports_lost_lock(cause, ignored=self._handled):
                     self._forgo_result("has lost a lock")
+                    # The loss often ends the process, but no cleanup waits after a KvorumError.
+                    cause = self._refusal or cause
             if self.result is UNSET:
                 await self._give_back(session, cause)
             elif self._needs_storing() and not await session.clean_up(

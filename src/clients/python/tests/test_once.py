@@ -551,6 +551,18 @@ def test_a_function_that_has_lost_a_lock_never_runs_again_unless_it_hides_that(
             pytest.raises(ResultNotStoredError, kv.once, "k", never)
 
 
+def test_a_lost_lock_blocks_the_key_before_it_ends_the_program(mock: Mock) -> None:
+    code = """
+def pay():
+    raise kvorum.LockLostError("lost")
+kv.once("k", pay)
+"""
+    node = mock("store", "drop", "store")
+    _, errors = run_program(code, node)
+    assert "LockLostError" in errors
+    assert node.stored["k"]["value"]["once"] == "done"
+
+
 def test_a_lock_that_the_caller_had_lost_before_does_not_block_the_key(mock: Mock) -> None:
     with Kvorum(mock("store").url, timeout=LONG) as kv:
         try:
