@@ -2441,7 +2441,7 @@ var Batch = class _Batch {
    */
   #dropLateCalls(needed) {
     for (const call of this.#pending) {
-      const isLate = call.deadline.remaining() <= Math.min(needed, call.deadline.timeout / 4);
+      const isLate = call.deadline.remaining() < Math.min(needed, call.deadline.timeout / 4);
       if (isLate && !call.write?.isInDoubt) call.giveUp();
     }
   }

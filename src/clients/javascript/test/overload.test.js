@@ -121,3 +121,9 @@ for (const [took, attempts] of [[3000, 1], [4000, 0]]) {
     assert.equal(other.items.length, attempts);
   });
 }
+
+test('a call with an endless timeout is retried after overloaded', async (t) => {
+  const [busy, other] = [await mock(t, NOT_STARTED), await mock(t)];
+  await connect(t, [busy, other], { timeout: Infinity }).put('k', 1);
+  assert(other.items.length > 0);
+});

@@ -91,7 +91,7 @@ class Call:
     def _drop_late_requests(self, *, needed: float) -> None:
         """An attempt that the deadline cuts off would turn a definite failure into an unknown."""
         is_late = {
-            each: each.remaining() <= min(needed, each.timeout / 4) for each in self._deadlines
+            each: each.remaining() < min(needed, each.timeout / 4) for each in self._deadlines
         }
         for request in self.requests:
             if is_late[request.deadline] and not (request.write and request.write.is_in_doubt):

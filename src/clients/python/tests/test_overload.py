@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+import math
 import sys
 from pathlib import Path
 
@@ -142,3 +143,13 @@ def test_a_retry_after_overloaded_needs_a_quarter_of_the_timeout(
     other = mock("ok")
     asyncio.run(put())
     assert len(other.items) == attempts
+
+
+def test_a_request_with_an_endless_timeout_is_retried_after_overloaded(mock: Mock) -> None:
+    async def put() -> None:
+        async with AsyncKvorum([busy.url, other.url]) as kv:
+            await kv.put("k", 1, timeout=math.inf)
+
+    busy, other = mock(NOT_STARTED), mock("ok")
+    asyncio.run(put())
+    assert other.items
