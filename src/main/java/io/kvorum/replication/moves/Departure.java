@@ -1,5 +1,6 @@
 package io.kvorum.replication.moves;
 
+import io.kvorum.cluster.Sickness;
 import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.status.NodeStatus;
 import io.kvorum.replication.moves.MovePlan.NodePlan;
@@ -15,7 +16,7 @@ import java.util.stream.Stream;
  * <table>
  * <caption>When a member leaves</caption>
  * <tr><th>Situation</th><th>The member leaves</th></tr>
- * <tr><td>it is down, all other members are up, and nothing else is changing</td>
+ * <tr><td>it is down or its disk refuses writes, all other members are up, and nothing else is changing</td>
  *     <td>immediately; the others then rebalance</td></tr>
  * <tr><td>it is up, another member is down or receiving, or another change is in progress</td>
  *     <td>at the end of a move, so that no key loses a replica in service</td></tr>
@@ -50,10 +51,19 @@ final class Departure {
      * then lack one replica either way.
      */
     static boolean isOnlyOneOutOfService(String leaver, Topology topology, MovePlan plan) {
+        List<String> out = Stream.concat(plan.silent().stream(), busy(plan)).toList();
         return !topology.layout().isMoving()
                 && topology.layout().wanted() == null
                 && topology.joining().isEmpty()
-                && Stream.concat(plan.silent().stream(), busy(plan)).toList().equals(List.of(leaver));
+                && (out.isEmpty() ? diskRefusesWrites(leaver, plan) : out.equals(List.of(leaver)));
+    }
+
+    /** Such a member may be unable to save its member list. It still responds, so a move would wait for it for ever. */
+    private static boolean diskRefusesWrites(String member, MovePlan plan) {
+        return plan.nodes().stream()
+                .filter(node -> node.id().equals(member))
+                .map(node -> node.status().sickness())
+                .anyMatch(sickness -> sickness != null && sickness.blocksWrites() && sickness != Sickness.MEMORY_FULL);
     }
 
     /**

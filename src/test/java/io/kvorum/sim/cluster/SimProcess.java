@@ -274,6 +274,7 @@ public final class SimProcess {
                                 isReceiving() ? NodeStatus.RECEIVING : NodeStatus.UP,
                                 topology().epoch())
                         .keys((long) stats.keys())
+                        .sickness(diagnosis().confirmed())
                         .voting(voting())
                         .build())
                 .map(basic -> healing == null

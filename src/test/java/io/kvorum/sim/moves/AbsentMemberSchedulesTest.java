@@ -15,11 +15,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.cluster.Member;
+import io.kvorum.cluster.Sickness;
 import io.kvorum.cluster.VoterLists;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.moves.MoveScript.Stage;
 import io.kvorum.storage.metadata.PurgeHorizon;
+import io.kvorum.testing.FaultyDisk;
+import io.kvorum.testing.Versions;
+import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -104,6 +108,20 @@ class AbsentMemberSchedulesTest {
         MoveScript script = MoveScript.of(4);
         script.crash(4);
         script.advance(DETECTION_MILLIS);
+
+        assertThat(leave(script, 4)).isEqualTo("ok");
+
+        assertThat(script.topology(1).memberIds()).isEqualTo(ids(1, 2, 3));
+    }
+
+    @Test
+    void member_that_cannot_save_its_member_list_leaves_immediately() {
+        MoveScript script = MoveScript.of(4);
+        script.node(4).disk().replaceBy(new FaultyDisk());
+        Record record = Versions.first("key", "writer", script.node(4).clock().wallMillis(), "v");
+        script.command(4, new StorageMessages.Receive(List.of(record)));
+        script.advance(DETECTION_MILLIS);
+        assertThat(script.node(4).process().diagnosis().confirmed()).isEqualTo(Sickness.DIRECTORY_REPLACED);
 
         assertThat(leave(script, 4)).isEqualTo("ok");
 
