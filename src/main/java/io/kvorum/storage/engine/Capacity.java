@@ -69,6 +69,16 @@ public final class Capacity {
     }
 
     /**
+     * Whether the record of a take must do without the taken value. A receipt is a third larger than its value, so the takes that empty a
+     * full node could exhaust its heap, or the disk's reserve for deletes.
+     */
+    boolean lacksRoomForReceipts(Record record) {
+        return RecordLimits.isLargeTombstone(record)
+                && (guards.space().leavesLittleForDeletes(wal.pendingBytes() + record.line().length)
+                        || guards.limits().isOverfull(memory));
+    }
+
+    /**
      * Checks that the store can take a record, and returns the heap bytes that the record uses while it waits for the
      * disk.
      */

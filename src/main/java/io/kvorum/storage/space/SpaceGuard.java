@@ -83,6 +83,11 @@ public final class SpaceGuard {
         return !hasRoom(bytes, reserve.getAsLong());
     }
 
+    /** Whether deletes would have used over half of their share of the reserve if the disk had this many fewer bytes free. */
+    public boolean leavesLittleForDeletes(long bytes) {
+        return !hasRoom(bytes, reserve.getAsLong() / 4 * 3);
+    }
+
     /** The free space that new values may use, by the last sample. */
     public long bytesAboveReserve() {
         return usableBytes - reserve.getAsLong();
