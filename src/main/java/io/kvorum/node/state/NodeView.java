@@ -114,12 +114,15 @@ public final class NodeView implements PublishedState {
         return refusal.future();
     }
 
+    /** An excluded node refuses all requests, so its copies have nobody to yield to. */
     @Override
     public void countRequest() {
-        requests.increment();
+        if (!isExcluded()) {
+            requests.increment();
+        }
     }
 
-    /** A number that rises with every {@link #countRequest}. */
+    /** The number of requests that {@link #countRequest} has counted. */
     public long requests() {
         return requests.sum();
     }

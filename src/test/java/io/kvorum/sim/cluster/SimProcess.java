@@ -339,6 +339,11 @@ public final class SimProcess {
         return view.topology();
     }
 
+    /** The number of requests to which this node's copies have yielded. */
+    public long countedRequests() {
+        return view.requests();
+    }
+
     /** The replicas of the key, as this node sees them now. */
     public List<String> replicasOf(String key) {
         return view.layout().ring().replicas(key).nodes();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.StorageMessages;
+import io.kvorum.request.RequestOptions;
 import io.kvorum.ring.Ring;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
@@ -197,6 +198,18 @@ class ExclusionWaitSchedulesTest {
         script.awaitWithin(15, "the check", this::hasPassed);
         assertThat(script.storedValues("gone")).isEmpty();
         assertThat(changed).allMatch(key -> script.storedValues(key).isEmpty());
+    }
+
+    @Test
+    void copies_of_an_excluded_node_do_not_yield_to_the_requests_that_it_refuses() {
+        returnFull("disk", false);
+        script.advanceSeconds(10);
+        long before = c.process().countedRequests();
+
+        assertThat(script.tryWrite(c, "key", "v", RequestOptions.NONE).failed()).isTrue();
+
+        assertThat(c.process().countedRequests()).isEqualTo(before);
+        assertThat(a.process().countedRequests()).isPositive();
     }
 
     /** Fills a with keys that end at once, and leaves some tombstones and lasting values on b alone. */
