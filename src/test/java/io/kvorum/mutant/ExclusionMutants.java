@@ -89,7 +89,7 @@ final class ExclusionMutants {
                             "&& entryAt(node).compared()",
                             "&& entryAt(node).number()")
                     .caughtByTest("replication.exclusion.ExclusionEvidenceTest", RARE),
-            Mutant.of("precaution-costs-the-witness", "An excluded node gives up its shortcuts if vouchers are late.")
+            Mutant.of("precaution-costs-the-shortcut", "An excluded node gives up its shortcuts if vouchers are late.")
                     .in(INCARNATIONS, "trust instanceof FileTrust.CheckingAfterExclusion", "false")
                     .caughtByTest(SCHEDULES + EMPTIED, RARE),
             Mutant.of("doubts-before-its-vouchers", "An excluded node keeps values in doubt while it awaits vouchers.")

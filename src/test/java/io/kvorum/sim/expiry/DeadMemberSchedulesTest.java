@@ -6,9 +6,11 @@ import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
+import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.replication.Layout;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.ReadRequest;
+import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.ring.Ring;
 import io.kvorum.sim.cluster.SimNode;
@@ -30,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A cluster of six keeps purging tombstones while one member is dead, and that member resurrects nothing when it
- * returns. The cluster is held at a level that excludes nobody, as when a second member is down.
+ * returns. Its quorums let it exclude nobody, as when a second member is down.
  */
 @Tag("long")
 class DeadMemberSchedulesTest {
@@ -309,13 +311,15 @@ class DeadMemberSchedulesTest {
                         ? call.path().equals("/internal/replicate")
                         : call.address().startsWith(late) && call.path().equals("/internal/fetch"));
         script.put(key, "v");
+        RequestOptions ofTwo = RequestOptions.NONE.with(RequestFields.R, QuorumLevel.QUORUM);
         Future<ReadAnswer> read = victim.process()
                 .request(
                         new CoordinatorMessages.Read(new ReadRequest(
-                                key, RequestOptions.NONE, script.cluster.time().nowNanos() + 2 * PurgeScript.SECOND)),
+                                key, ofTwo, script.cluster.time().nowNanos() + 2 * PurgeScript.SECOND)),
                         SimSettings.TIMEOUT_MILLIS);
         script.cluster.time().runUntil(read::isComplete, PurgeScript.SECOND);
         script.cluster.time().advance(PurgeScript.SECOND / 50);
+        assertThat(read.succeeded()).isTrue();
         assertThat(stale.storedRecord(key)).isNull();
         victim.pause();
         script.cluster.network().setInterceptor((from, call, send) -> false);

@@ -11,6 +11,7 @@ import io.kvorum.cluster.Exclusions;
 import io.kvorum.cluster.Member;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.replication.purge.ReservedPurgeRequest;
+import io.kvorum.replication.trust.FileTrust;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
@@ -393,6 +394,8 @@ class ExclusionSchedulesTest {
                 .forEach(node -> script.setPartitioned(c, node, true));
         c.start();
         script.advanceSeconds(8);
+        assertThat(c.process().coordinator().members().incarnationMonitor().trust())
+                .isEqualTo(new FileTrust.CheckingAfterExclusion(true));
         script.cluster.network().healAll();
         script.start();
 
