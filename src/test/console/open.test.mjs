@@ -551,6 +551,8 @@ describe('the console of an open cluster', () => {
     await keyboard.press('Enter');
     await page.locator('h2:focus').waitFor();
     await showsValue(page, '2');
+    // The value does not wait for the answer about the right to write, but the button does.
+    await page.getByRole('button', { name: 'Edit' }).waitFor();
     await reach('Edit');
     await keyboard.press('Enter');
     await page.locator('textarea:focus').waitFor();
