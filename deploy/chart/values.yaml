@@ -35,7 +35,7 @@ service:
   type: ClusterIP
   annotations: {}
 
-# Records in memory may take about two thirds of a limit of 1Gi or more. 1Gi holds four million keys with values of 100 bytes.
+# Records in memory may take about two thirds of a limit of 1Gi or more. 1Gi holds 3.8 million keys with values of 100 bytes.
 resources:
   # The request for memory follows the limit, because a node plans with all of it. That for CPU never exceeds its limit.
   requests: {cpu: 500m}
